@@ -3,7 +3,7 @@
 //   tusk::Status Run(const tusk::Configuration& conf, const std::vector<std::string>& words) {
 //     RETURN_IF_ERROR(tusk::BeginDaemon("namenode", conf));   // before the first thread starts
 //     ... start ...
-//     LOG_INFO("stopping signal={}", tusk::WaitForStopSignal());
+//     tusk::WaitForStopSignal();  // not inside LOG_INFO, whose arguments a higher level skips
 //   }
 //   int main(int argc, char** argv) {
 //     return tusk::DaemonMain(argc, argv, {"tusk-namenode", kUsage, &Run});

@@ -11,7 +11,8 @@ Status Run(const Configuration& conf, const std::vector<std::string>& words) {
   RETURN_IF_ERROR(BeginDaemon("resourcemanager", conf));
   ASSIGN_OR_RETURN(const auto options, ResourceManagerServerOptions::FromConfiguration(conf));
   ASSIGN_OR_RETURN(const auto server, ResourceManagerServer::Start(options));
-  LOG_INFO("stopping signal={}", WaitForStopSignal());
+  const int signal = WaitForStopSignal();
+  LOG_INFO("stopping signal={}", signal);
   server->Stop();
   return Status::Ok();
 }
