@@ -15,6 +15,7 @@
 #include "common/config/core_keys.h"
 #include "common/config/site_warnings.h"
 #include "common/fault/fault_point.h"
+#include "common/fault/partition.h"
 
 namespace tusk {
 namespace {
@@ -30,6 +31,8 @@ const sigset_t& StopSignals() {
       ::sigaction(signal_number, nullptr, &action);
       if (action.sa_handler != SIG_IGN) sigaddset(&set, signal_number);
     }
+    sigaddset(&set, CutOffSignal());  // these two stop nothing, and are waited for alike
+    sigaddset(&set, ReconnectSignal());
     return set;
   }();
   return signals;
@@ -142,7 +145,9 @@ void BlockStopSignals() {
 int WaitForStopSignal() {
   for (;;) {
     int signal_number = 0;
-    if (sigwait(&StopSignals(), &signal_number) == 0) return signal_number;
+    if (sigwait(&StopSignals(), &signal_number) != 0) continue;
+    if (signal_number != CutOffSignal() && signal_number != ReconnectSignal()) return signal_number;
+    SetCutOff(signal_number == CutOffSignal());
   }
 }
 

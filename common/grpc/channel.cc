@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/concurrent/notification.h"
+#include "common/fault/partition.h"
 #include "common/grpc/message.h"
 
 namespace tusk {
@@ -25,6 +26,7 @@ GrpcStreamPtr GrpcChannel::Open(const std::string& method, StreamHandler handler
   const std::string signature = secret_.Sign(method, options_.caller, clock_->WallMillis());
   std::unique_ptr<Wire> wire(
       wire_->NewCall(method.c_str(), signature.c_str(), static_cast<long>(ToMillis(limit))));
+  if (IsCutOff()) stream->Cancel();
   stream->Begin(std::move(wire));
   return stream;
 }

@@ -12,6 +12,7 @@
 #include <cerrno>
 
 #include "common/fault/fault_point.h"
+#include "common/fault/partition.h"
 #include "common/net/own_host.h"
 
 namespace tusk {
@@ -50,6 +51,8 @@ void SetOption(int fd, int level, int name, int value) {
 
 Status FinishConnect(const Fd& fd, const sockaddr* address, socklen_t size,
                      const Deadline& deadline, const std::string& peer) {
+  if (address->sa_family != AF_UNIX && IsCutOff())
+    return ConnectionError("connect to " + peer, ENETUNREACH);
   if (::connect(fd.get(), address, size) == 0) return Status::Ok();
   if (errno != EINPROGRESS && errno != EAGAIN) return ConnectionError("connect to " + peer, errno);
   RETURN_IF_ERROR(WaitUntilReady(fd.get(), POLLOUT, deadline, "connect to", peer));

@@ -8,6 +8,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include "common/fault/partition.h"
 #include "common/rpc/exceptions.h"
 #include "proto/hadoop/rpc_header.pb.h"
 
@@ -67,9 +68,12 @@ void ClientConnection::TakeIncoming() {
       continue;
     }
     Pending pending{.done = std::move(call.done), .timeout = call.timeout};
-    const auto [entry, added] = pending_.emplace(call.call_id, std::move(pending));
+    const auto [entry, added] = pending_.try_emplace(call.call_id, std::move(pending));
     if (!added) {
-      pending.done(InternalError("call id " + std::to_string(call.call_id) + " is in use"));
+      // The call has been at another NameNode and is back, and its first attempt here still waits.
+      // That answer will do.
+      std::exchange(entry->second.done, std::move(pending.done))(
+          CancelledError("call " + std::to_string(call.call_id) + " was made again"));
       continue;
     }
     entry->second.deadline = deadlines_.emplace(call.deadline, call.call_id);
@@ -131,6 +135,7 @@ void ClientConnection::OnResolved(const Error& error, const tcp::resolver::resul
 void ClientConnection::TryNextAddress(const std::string& last_problem) {
   if (state_ != State::kConnecting) return;
   if (addresses_.empty()) return Fail(Lost("connection", last_problem));
+  if (IsCutOff()) return Fail(Lost("connection", "Network is unreachable"));
   const tcp::endpoint endpoint = addresses_.front();
   addresses_.pop_front();
   Error error;

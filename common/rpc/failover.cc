@@ -100,10 +100,12 @@ void RpcService::State::Watch() {
       watching = false;
       return;
     }
-    at = current;
     const TimePoint since = Clock::Real()->Now() - kPatience;
-    stuck = questions == 0 && std::any_of(waiting.begin(), waiting.end(),
-                                          [&](const auto& call) { return call->sent < since; });
+    for (const auto& call : waiting) {
+      if (questions > 0 || call->sent >= since) continue;
+      stuck = true;
+      at = call->address;  // other calls may have moved `current` on
+    }
   }
   if (stuck) AskWhoIsActive(at);
   client->After(kLookInterval, [self = shared_from_this()] { self->Watch(); });

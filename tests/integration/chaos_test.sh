@@ -74,8 +74,6 @@ fi
 # What cannot be is said in one line, and nothing is done.
 expect_failure tusk chaos fill datanode-127.0.10.1
 expect_contains "$failure" "shares its disk with the rest of this machine"
-expect_failure tusk chaos partition datanode-127.0.10.1
-expect_contains "$failure" "network namespace"
 expect_failure tusk chaos kill datanode-127.0.10.7
 expect_contains "$failure" "no daemon datanode-127.0.10.7 in this cluster"
 expect_failure tusk chaos kill namenode --dir "$scratch"

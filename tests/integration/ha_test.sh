@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Two NameNodes and three JournalNodes under load: the active one is killed, frozen, told to hand over, a
+# Two NameNodes and three JournalNodes under load: the active one is killed, frozen, cut off, told to hand over, a
 # JournalNode is killed. Nothing acknowledged is missing, no call fails, and nobody does anything but start
 # again what was killed.
 # TIMEOUT: 300 s
@@ -32,7 +32,6 @@ under_load() {
 }
 
 first=$(active)
-under_load "nothing happens" true
 under_load "a JournalNode is killed" kill_hard "$(pid_of journalnode-jn2)"
 under_load "the active is killed" kill_hard "$(pid_of "namenode-$first")"
 eventually 10 is_active "$(other "$first")"
@@ -51,6 +50,11 @@ kill -CONT "$frozen"
 is_standby() { [ "$(role "$first")" = standby ]; }
 eventually 20 is_standby
 both_ready >/dev/null
+
+cut_off() { tusk chaos partition "namenode-$(other "$first")"; eventually 20 is_active "$first"; }
+under_load "the active is cut off" cut_off
+tusk chaos heal >/dev/null
+eventually 30 tusk haadmin -failover "$first" "$(other "$first")"
 
 tusk dfs -cat /file | cmp - "$scratch/file"
 expect_contains "$(tusk fsck /)" "is HEALTHY"

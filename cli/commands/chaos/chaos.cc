@@ -13,6 +13,7 @@
 #include "client/file_system.h"
 #include "common/base/random.h"
 #include "common/config/configuration.h"
+#include "common/fault/partition.h"
 #include "common/io/env.h"
 
 namespace tusk::cli {
@@ -173,14 +174,13 @@ Status Chaos::KeepSlow(const std::string& name) {
 }
 
 StatusOr<Lines> Chaos::Partition(const std::string& target) {
-  RETURN_IF_ERROR(Find(target).status());
-  return UnimplementedError(
-      "all daemons of this cluster share the machine's loopback, which cannot be cut for one of "
-      "them. "
-      "`tusk chaos pause " +
-      target +
-      "` silences it; for a real cut give each daemon a host or a network namespace of its own "
-      "(docs/operations.md, \"On several machines\") and drop its packets there");
+  ASSIGN_OR_RETURN(const std::vector<LocalDaemon> daemons, FindRunning(target));
+  Lines done;
+  for (const LocalDaemon& daemon : daemons) {
+    if (!daemon.Signal(CutOffSignal())) return NotRunning(daemon.spec(), options_.dir);
+    done.push_back(daemon.spec().name + " is cut off from the network" + ProcessText(daemon));
+  }
+  return done;
 }
 
 // ---- files -------------------------------------------------------------------------------------
@@ -280,6 +280,7 @@ StatusOr<Lines> Chaos::Heal(const std::string& target) {
     }
     ASSIGN_OR_RETURN(const int undone, damage.Undo(disk));
     bytes += undone;
+    daemon.Signal(ReconnectSignal());
     any_runs = daemon.Signal(SIGCONT) || any_runs;
   }
   if (bytes > 0) done.push_back(std::to_string(bytes) + " changed bytes are right again");

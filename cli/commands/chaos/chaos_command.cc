@@ -18,7 +18,7 @@ constexpr const char* kUsage =
     "       tusk chaos slow      TARGET [--dir DIR]   runs a tenth of the time\n"
     "       tusk chaos corrupt   TARGET [--dir DIR]   changes a byte of a replica on the disk\n"
     "       tusk chaos fill      TARGET [--dir DIR]   leaves no room on its disk\n"
-    "       tusk chaos partition TARGET [--dir DIR]   says what to do instead on one machine\n"
+    "       tusk chaos partition TARGET [--dir DIR]   runs on, cut off from the network\n"
     "       tusk chaos resume    TARGET [--dir DIR]   runs on after pause or slow\n"
     "       tusk chaos heal     [TARGET] [--dir DIR]  takes all of it back, starts what was "
     "killed\n"

@@ -68,7 +68,7 @@ TEST(ChaosTest, WhatIsNotThereOrCannotBeShownIsSaidInOneLine) {
   EXPECT_THAT(chaos.Resume("namenode"), MessageContains("namenode does not run"));
   EXPECT_THAT(chaos.Heal("datanode"), HasCode(Code::kNotFound));
   EXPECT_THAT(chaos.Corrupt("namenode"), MessageContains("no DataNode namenode"));
-  EXPECT_THAT(chaos.Partition("datanode-127.0.10.1"), MessageContains("network namespace"));
+  EXPECT_THAT(chaos.Partition("datanode-127.0.10.1"), MessageContains("does not run"));
   EXPECT_THAT(chaos.Fill("datanode-127.0.10.1"), MessageContains("mount -t tmpfs"));
   EXPECT_THAT(chaos.Heal(""), MessageContains("the cluster does not run"));
 }
