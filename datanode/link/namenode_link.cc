@@ -365,7 +365,11 @@ void NamenodeLink::NoteSent(const Next& next) {
   MutexLock lock(mu_);
   if (next.stream != stream_) return;
   if (next.what == What::kMessage && !messages_.empty()) messages_.pop_front();
-  if (next.what == What::kChunk && !chunks_.empty()) chunks_.pop_front();
+  // A newer report may have taken the place of the one that this chunk belongs to.
+  if (next.what == What::kChunk && !chunks_.empty() &&
+      chunks_.front().report_id == std::get<BlockReportChunk>(next.message).report_id) {
+    chunks_.pop_front();
+  }
   if (next.what == What::kEvents) {
     sent_event_ = std::get<ReplicaEvents>(next.message).events.back().number;
   }

@@ -46,18 +46,23 @@ void BlockManager::Activate() {
 }
 
 void BlockManager::Follow() {
+  std::vector<std::string> full_reports;
   BlockEffects effects;
   {
     MutexLock lock(mu_);
-    if (std::exchange(active_, false)) RestLocked();
+    if (std::exchange(active_, false)) RestLocked(&full_reports);
     counting_ = true;
     CheckSafeModeLocked(&effects);
   }
+  for (const std::string& uuid : full_reports) AskForFullReport(uuid);
   BeginRounds(std::move(effects));
 }
 
-void BlockManager::RestLocked() {
-  work_.Rest();
+void BlockManager::RestLocked(std::vector<std::string>* full_reports) {
+  for (const NodeIndex node : work_.Rest()) {
+    nodes_[node].reports.ForgetReport();
+    full_reports->push_back(nodes_[node].uuid);
+  }
   for (auto& [block, pipeline] : replicas_.pipelines()) pipeline.primary = kNoNode;
 }
 
@@ -154,6 +159,8 @@ void BlockManager::ApplyLocked(const BlockSynchronized& synchronized, Due* /*due
   UnderConstruction& pipeline = *replicas_.PipelineOf(synchronized.block.id);
   pipeline.primary = kNoNode;
   SetExpectedLocked(synchronized.block.id, synchronized.replicas);
+  // Only the active has just heard it from the DataNodes. For who reads the log it may be long ago.
+  if (!active_) return;
   for (ExpectedReplica& replica : pipeline.replicas) {
     replica.reported = true;
     replica.state = ReplicaState::kFinalized;
@@ -255,6 +262,12 @@ void BlockManager::SetExpectedLocked(BlockId block, const std::vector<PipelineNo
   }
   for (const ExpectedReplica& known : before) {
     if (pipeline->Of(known.node) != nullptr) continue;
+    // Who reads the log may have heard already of a copy that was made long after this edit.
+    if (!active_ && known.finalized() &&
+        known.generation_stamp >= replicas_[replicas_.Find(block)].block.generation_stamp) {
+      pipeline->replicas.push_back(known);
+      continue;
+    }
     pipeline->Drop(known.node);
     datanodes_->Unschedule(known.node, block);  // nothing will come of it
   }
@@ -498,7 +511,20 @@ void BlockManager::SendWhenSynced(DatanodeCommands commands) {
   if (commands.empty()) return;
   auto shared = std::make_shared<DatanodeCommands>(std::move(commands));
   gate_->WhenSynced(guard_.Wrap([this, shared] {
-    for (auto& [uuid, command] : *shared) commander_->Send(uuid, std::move(command));
+    for (auto& [uuid, command] : *shared) {
+      auto* const deletion = std::get_if<InvalidateBlocks>(&command.work);
+      if (deletion != nullptr) {
+        // The order may have waited long. When its DataNode has started again meanwhile, the replica
+        // was judged anew, and another one may have been chosen to go.
+        const NodeIndex node = datanodes_->IndexOf(uuid);
+        MutexLock lock(mu_);
+        const InvalidationQueue& due = work_.deletions();
+        std::erase_if(deletion->blocks,
+                      [&](const Block& block) { return !due.Covers(node, block); });
+      }
+      if (deletion == nullptr || !deletion->blocks.empty())
+        commander_->Send(uuid, std::move(command));
+    }
   }));
 }
 
@@ -521,6 +547,11 @@ void BlockManager::CheckSafeModeLocked(BlockEffects* effects) {
 std::string BlockManager::SafeModeTip() const {
   MutexLock lock(mu_);
   return safe_mode_.Tip(SafeModeCountsLocked(), clock_->Now());
+}
+
+bool BlockManager::InManualSafeMode() const {
+  MutexLock lock(mu_);
+  return safe_mode_.manual();
 }
 
 void BlockManager::EnterSafeMode() {

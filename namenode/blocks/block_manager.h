@@ -56,7 +56,7 @@ class DatanodeCommander {
 };
 
 // Runs `work` once the edit log is synced up to what was appended before the call, on any thread;
-// never when the log fails. Commands that change data pass through it.
+// never when the log fails or is no longer ours. Commands that change data pass through it.
 class LogGate {
  public:
   virtual ~LogGate() = default;
@@ -171,6 +171,7 @@ class BlockManager {
   bool InSafeMode() const { return in_safe_mode_.load(std::memory_order_acquire); }
   // What follows "... Name node is in safe mode." in Hadoop's message and on the status page.
   std::string SafeModeTip() const EXCLUDES(mu_);
+  bool InManualSafeMode() const EXCLUDES(mu_);
   void EnterSafeMode() EXCLUDES(mu_);  // manual: stays until LeaveSafeMode
   void LeaveSafeMode() EXCLUDES(mu_);
 
@@ -222,7 +223,7 @@ class BlockManager {
   void CommandRecoveryLocked(const Block& block, UnderConstruction* pipeline,
                              DatanodeCommands* commands) REQUIRES(mu_);
   void CheckRecoveriesLocked(BlockEffects* effects) REQUIRES(mu_);
-  void RestLocked() REQUIRES(mu_);
+  void RestLocked(std::vector<std::string>* full_reports) REQUIRES(mu_);
   void BeginRounds(BlockEffects effects);
   void Kick();
   void Round() EXCLUDES(mu_);

@@ -67,6 +67,31 @@ TEST_F(EpochTest, WhatFellOutOfAPipelineStaysUntilTheOthersHaveConfirmed) {
   EXPECT_THAT(Deletions(), SizeIs(1));
 }
 
+TEST_F(EpochTest, ADeletionOfAnEarlierTurnIsJudgedAnew) {
+  for (const int node : kNodes) Confirm(node, 7);
+  const Block block = Complete(1, {1}, 1);
+  Received(2, block);
+  blocks_.ReportBad(block, Uuid(1), Storage(1), "checksum");
+  blocks_.ReportBad(block, Uuid(2), Storage(2), "checksum");
+  Received(3, block);
+  ASSERT_THAT(Deletions(), SizeIs(2));  // and not done, before another NameNode repairs both
+  blocks_.Follow();
+  EXPECT_THAT(commander_.Take<SendFullReport>(), testing::Not(IsEmpty()));
+  EXPECT_EQ(blocks_.Stats().pending_deletion_blocks, 0);
+}
+
+TEST_F(EpochTest, AnExtraReplicaStaysWhenItIsTheLastByTheTimeItsOrderIsDue) {
+  for (const int node : kNodes) Confirm(node, 7);
+  const Block block = Complete(1, {1, 2}, 1);
+  const auto ordered = Deletions();
+  ASSERT_THAT(ordered, SizeIs(1));
+  const int extra = ordered[0].first == Uuid(1) ? 1 : 2;
+  blocks_.Disconnected(Uuid(extra), 1, &effects_);  // the order is lost
+  Deleted(3 - extra, block);
+  Register(extra);
+  EXPECT_THAT(Deletions(), IsEmpty());
+}
+
 TEST_F(EpochTest, ReplicasOfDeletedFilesGoAtOnce) {
   const Block block = Complete(1, {1, 2}, 2);
   Remove({block.id});

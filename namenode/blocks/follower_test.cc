@@ -41,6 +41,15 @@ TEST_F(FollowerTest, AReplicaThatIsReportedBeforeItsEditCountsWhenThatHasCome) {
   EXPECT_THAT(HoldersOf(block), UnorderedElementsAre(Host(1), Host(2)));
 }
 
+TEST_F(FollowerTest, AnOldRecoveryInTheLogInventsNoReplicas) {
+  const Block recovered = BlockOf(1, 1005);
+  ReportAll(1, {{recovered}});  // the other one has deleted its replica since
+  Open(1, {1, 2}, 2);
+  Give(1, 1005);
+  Synchronize(recovered, {1, 2});
+  EXPECT_THAT(HoldersOf(recovered), ElementsAre(Host(1)));
+}
+
 TEST_F(FollowerTest, AReplicaOfAnOldBlockThatIsGoneIsJudgedAtOnce) {
   Give(5, 1005);
   Received(1, BlockOf(3, 1003));

@@ -42,6 +42,14 @@ bool InvalidationQueue::Contains(NodeIndex node, BlockId block) const {
   return it != nodes_.end() && it->second.entries.count(block) != 0;
 }
 
+std::vector<Block> InvalidationQueue::Of(NodeIndex node) const {
+  std::vector<Block> blocks;
+  if (const auto it = nodes_.find(node); it != nodes_.end()) {
+    for (const auto& [id, entry] : it->second.entries) blocks.push_back(entry.block);
+  }
+  return blocks;
+}
+
 bool InvalidationQueue::Covers(NodeIndex node, const Block& replica) const {
   const auto per_node = nodes_.find(node);
   if (per_node == nodes_.end()) return false;

@@ -26,6 +26,7 @@ class InvalidationQueue {
   // The DataNode has deleted it, or has another replica of it by now.
   void Remove(NodeIndex node, BlockId block);
   bool Contains(NodeIndex node, BlockId block) const;
+  std::vector<Block> Of(NodeIndex node) const;
   // Whether what is queued deletes this very replica: its generation stamp or an older one.
   bool Covers(NodeIndex node, const Block& replica) const;
 

@@ -47,8 +47,11 @@ class NodeStates {
   NodeIndex size() const { return static_cast<NodeIndex>(nodes_.size()); }
 
   void SetEpoch(uint64_t epoch) { epoch_ = epoch; }
-  // Whether the DataNode has told all that other NameNodes had it delete.
-  bool HasConfirmed(NodeIndex node) const { return epoch_ <= 1 || (*this)[node].epoch == epoch_; }
+  // Whether the DataNode has told all that other NameNodes had it delete. Where events were lost, its
+  // mark may come before the end of the full report that makes up for them.
+  bool HasConfirmed(NodeIndex node) const {
+    return epoch_ <= 1 || ((*this)[node].epoch == epoch_ && (*this)[node].reports.reported());
+  }
 
  private:
   std::deque<NodeState> nodes_;  // references stay while it grows

@@ -168,7 +168,7 @@ void Redundancy::Begin() {
   scan_next_ = 0;
 }
 
-void Redundancy::Rest() {
+std::set<NodeIndex> Redundancy::Rest() {
   begun_ = false;
   scan_next_ = kNoIndex;
   needed_ = {};
@@ -178,8 +178,16 @@ void Redundancy::Rest() {
   for (const auto& [block, nodes] : replicas_.TakeExcess()) {
     for (const NodeIndex node : nodes) deletions_.Remove(node, block);
   }
-  // DataNodes drop the other orders when they hear of the next epoch.
-  for (NodeIndex node = 0; node < nodes_.size(); ++node) deletions_.Requeue(node);
+  std::set<NodeIndex> to_report;
+  for (NodeIndex node = 0; node < nodes_.size(); ++node) {
+    for (const Block& replica : deletions_.Of(node)) {
+      if (!IsCurrent(replica)) continue;
+      deletions_.Remove(node, replica.id);
+      to_report.insert(node);
+    }
+    deletions_.Requeue(node);  // DataNodes drop the other orders when they hear of the next epoch
+  }
+  return to_report;
 }
 
 void Redundancy::SpreadOverRacks() {
@@ -397,16 +405,28 @@ void Redundancy::MakeWay(RecordIndex index, const Counts& counts) {
 
 // ---- deletions --------------------------------------------------------------------------------
 
+// Whether an order for `replica` would also hit a good replica of a living block.
+bool Redundancy::IsCurrent(const Block& replica) const {
+  const RecordIndex index = replicas_.Find(replica.id);
+  return index != kNoIndex && replica.generation_stamp >= replicas_[index].block.generation_stamp;
+}
+
+// Every deletion passes here when it is sent, whoever has queued it and however long ago.
+bool Redundancy::MayDelete(NodeIndex node, const Block& replica) const {
+  const RecordIndex index = replicas_.Find(replica.id);
+  if (index == kNoIndex) return true;
+  const bool last_one = replicas_[index].state == BlockState::kComplete && IsCurrent(replica) &&
+                        Count(index).readable() == 0;
+  return !last_one && HoldersHaveConfirmed(index, node);
+}
+
 void Redundancy::PlanDeletions(DatanodeCommands* commands) {
   for (const NodeIndex node : deletions_.NodesWithWork()) {
     // Nothing is deleted on a DataNode's word that is older than its full report.
     const NodeState& state = nodes_[node];
     if (!state.connected || !state.reports.reported()) continue;
     InvalidateBlocks work{.pool_id = options_.block_pool_id};
-    const auto may_go = [&](const Block& replica) {
-      const RecordIndex index = replicas_.Find(replica.id);
-      return index == kNoIndex || HoldersHaveConfirmed(index, node);
-    };
+    const auto may_go = [&](const Block& replica) { return MayDelete(node, replica); };
     work.blocks = deletions_.Take(node, static_cast<size_t>(options_.invalidate_limit), may_go);
     if (work.blocks.empty()) continue;
     commands->emplace_back(state.uuid, NamenodeCommand{.work = std::move(work)});

@@ -65,8 +65,9 @@ class Redundancy {
   void Begin();
   bool begun() const { return begun_; }
   // Back to before Begin: another NameNode orders from here on. What it has deleted is heard of in
-  // time; what we chose to delete as surplus it may have chosen to keep.
-  void Rest();
+  // time; what we chose to delete of a living block it may keep or repair. Answers the DataNodes
+  // that have to report in full, because such a replica of theirs was taken out of the map.
+  std::set<NodeIndex> Rest();
   // There is more than one rack now: blocks that lie on one may be spread.
   void SpreadOverRacks();
   // Something that holds for many blocks has changed: all are judged again, some in each round.
@@ -94,6 +95,8 @@ class Redundancy {
  private:
   bool HasReplica(RecordIndex index, NodeIndex node) const;
   bool HoldersHaveConfirmed(RecordIndex index, NodeIndex other_than = kNoNode) const;
+  bool IsCurrent(const Block& replica) const;
+  bool MayDelete(NodeIndex node, const Block& replica) const;
   void DropExcess(RecordIndex index, Counts counts, const std::string& delete_hint);
   void DropCorrupt(RecordIndex index, const Counts& counts);
   void DeleteReplica(RecordIndex index, StorageIndex storage, const Block& replica);
