@@ -167,6 +167,11 @@
     <description>How long a JournalNode keeps its vote for a NameNode that it does not hear.</description>
   </property>
   <property>
+    <name>dfs.namenode.state.context.enabled</name>
+    <value>false</value>
+    <description>Whether a NameNode's answers carry the number of the last edit it has applied.</description>
+  </property>
+  <property>
     <name>dfs.replication</name>
     <value>3</value>
     <description>Replicas of a file's blocks when its writer does not say.</description>

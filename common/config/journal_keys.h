@@ -30,12 +30,14 @@ inline constexpr DurationKey kJournalNodeLease{
     .min = 200ms,
     .max = 60s,
     .doc = "How long a JournalNode keeps its vote for a NameNode that it does not hear."};
+inline constexpr BoolKey kStateContext{
+    .name = "dfs.namenode.state.context.enabled",
+    .fallback = false,
+    .doc = "Whether a NameNode's answers carry the number of the last edit it has applied."};
 
 inline constexpr KeyRef kJournalKeys[] = {
-    &kSharedEditsDir,
-    &kJournalNodeRpcAddress,
-    &kJournalNodeEditsDir,
-    &kJournalNodeLease,
+    &kSharedEditsDir,   &kJournalNodeRpcAddress, &kJournalNodeEditsDir,
+    &kJournalNodeLease, &kStateContext,
 };
 
 }  // namespace tusk::keys

@@ -61,8 +61,9 @@ struct RpcServerOptions {
   // With a verifier, every client must authenticate by SASL TOKEN. Without: SIMPLE, and a client
   // that opens with SASL (its user holds tokens) is told to go on with SIMPLE.
   TokenVerifier token_verifier;
-  ProxyAuthorizer proxy_authorizer;  // empty: nobody may act for others
-  ReplyGate reply_gate;              // empty: answers leave at once
+  ProxyAuthorizer proxy_authorizer;   // empty: nobody may act for others
+  ReplyGate reply_gate;               // empty: answers leave at once
+  std::function<int64_t()> state_id;  // for the header of each good answer; empty: it has none
 
   // Whether handlers look at call.user().groups; and methods that do not all the same: they run
   // while the groups are not known yet.

@@ -519,6 +519,7 @@ std::string ServerConnection::EncodeAnswer(RpcCall& call, const Status& status) 
   header.set_serveripcversionnum(kRpcVersion);
   header.set_clientid(call.client_id());
   header.set_retrycount(call.retry_count());
+  if (core_->options.state_id) header.set_stateid(core_->options.state_id());
   std::string frame;
   AppendFrame(&frame, {&header, response});
   return frame;

@@ -175,6 +175,15 @@ TEST_F(ServerWireTest, TheGateIsAskedOnceForTheAnswersOfATurn) {
   EXPECT_EQ(server_->stats().unanswered_calls, 0);
 }
 
+TEST_F(ServerWireTest, AnAnswerCanCarryTheStateOfItsServer) {
+  RpcServerOptions options;
+  options.state_id = [] { return 4711; };
+  StartServer(std::move(options));
+  Wire wire = Connect();
+  wire.Send(std::string(kPreamble) + Bytes(kContextBytes) + CallBytes(1, "echo", "x"));
+  EXPECT_EQ(wire.ReceiveAnswer().header.stateid(), 4711);
+}
+
 TEST_F(ServerWireTest, AnswersThatTheGateLetsThroughAtOnceLeaveBeforeTheConnectionIsClosed) {
   RpcServerOptions options;
   options.reply_gate = [](const std::function<void(Status)>& release) { release(Status::Ok()); };

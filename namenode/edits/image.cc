@@ -54,7 +54,9 @@ StatusOr<ImageTag> ParseImageTag(const std::string& bytes) {
                .sum_of_lengths = static_cast<uint64_t>(record.sum_of_lengths()),
                .last_inode = InodeId(record.last_inode_id()),
                .last_block = BlockId(record.last_block_id()),
-               .last_generation_stamp = GenerationStamp(record.last_generation_stamp())};
+               .last_generation_stamp = GenerationStamp(record.last_generation_stamp()),
+               .feature_level = record.feature_level()};
+  RETURN_IF_ERROR(CheckFeatureLevel(tag.feature_level));
   for (const auto& skipped : record.skipped()) {
     tag.skipped.push_back({.after_block = BlockId(skipped.after_block_id()),
                            .last_block = BlockId(skipped.last_block_id()),
@@ -74,6 +76,7 @@ std::string EncodeImageTag(const ImageTag& tag) {
   record.set_last_inode_id(tag.last_inode.value());
   record.set_last_block_id(tag.last_block.value());
   record.set_last_generation_stamp(tag.last_generation_stamp.value());
+  if (tag.feature_level != kFirstFeatureLevel) record.set_feature_level(tag.feature_level);
   for (const SkippedIds& from : tag.skipped) {
     auto* const skipped = record.add_skipped();
     skipped->set_after_block_id(from.after_block.value());

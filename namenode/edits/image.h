@@ -28,6 +28,7 @@
 #include "common/kv/leveldb_store.h"
 #include "common/protocol/ids.h"
 #include "common/protocol/skipped_ids.h"
+#include "namenode/edits/feature_level.h"
 #include "namenode/edits/image_copy.h"
 
 namespace tusk::namenode {
@@ -48,6 +49,7 @@ struct ImageTag {
   BlockId last_block;
   GenerationStamp last_generation_stamp;
   std::vector<SkippedIds> skipped;
+  int32_t feature_level = kFirstFeatureLevel;
 };
 
 inline constexpr std::string_view kImageTagKey = "T";

@@ -51,8 +51,13 @@ class LoggedEdits {
     return std::string_view(payloads_).substr(begin, ends_[i] - begin);
   }
 
+  // Whether the journal is known to have had no more edits behind these.
+  bool reaches_end() const { return empty() || reaches_end_; }
+  void MarkEnd() { reaches_end_ = true; }
+
  private:
   TxId first_;
+  bool reaches_end_ = false;
   std::string payloads_;
   std::vector<size_t> ends_;
 };
@@ -88,6 +93,8 @@ class Journal {
   virtual bool HoldsLease() const { return true; }
   // Ends our turn, so that another writer need not wait for its time to run out.
   virtual void GiveUp() {}
+  // The writer before has probably given up: a TakeEpoch that waits is to ask again at once.
+  virtual void Hurry() {}
   // Whether TakeEpoch is refused as long as another writer lives and reaches the journal. Then
   // standbys may ask for a turn by themselves.
   virtual bool turns_last() const { return false; }

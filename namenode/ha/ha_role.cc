@@ -55,6 +55,7 @@ void HaRole::Stop() {
 
 void HaRole::Look() {
   if (active()) return LookAfterTurn();
+  if (phase_ == Phase::kLeaving) return LookAfterLeaving();
   if (deps_.namesystem->last_txid() > resigned_at_) no_candidate_until_ = TimePoint();
   if (phase_ == Phase::kStandby && deps_.journal->turns_last() && caught_up() &&
       deps_.clock->Now() >= no_candidate_until_ && !SomebodyElseShouldLead()) {
@@ -75,6 +76,29 @@ void HaRole::LookAfterTurn() {
   deps_.on_unconfirmed();
   // The next edit says whether it is somebody else's turn by now.
   if (!proving_.exchange(true)) deps_.namesystem->ProveTurn([this] { proving_ = false; });
+}
+
+// Our last edits may never become durable. Giving up fails them, and the process begins again.
+void HaRole::LookAfterLeaving() {
+  if (deps_.journal->HoldsLease()) return;
+  deps_.on_unconfirmed();
+  deps_.journal->GiveUp();
+}
+
+void HaRole::WhenConfirmed(std::function<void()> work) {
+  Namesystem* const namesystem = deps_.namesystem;
+  const auto same_turn = [namesystem, epoch = namesystem->epoch()] {
+    return namesystem->writing() && namesystem->epoch() == epoch;
+  };
+  namesystem->WhenSynced(guard_.Wrap([=, this] {
+    if (!same_turn()) return;
+    if (deps_.journal->HoldsLease()) return work();
+    const auto again = guard_.Wrap([=, this] {
+      if (same_turn()) WhenConfirmed(work);
+    });
+    // The caller may hold the lock of the namesystem.
+    deps_.executor->Post(guard_.Wrap([=] { namesystem->ProveTurn(again); }));
+  }));
 }
 
 // Whether to leave the turn to others because we are not ready, and one of them may be.
@@ -102,6 +126,7 @@ void HaRole::Ask(Done done) {
     return done(Refusal("the NameNode is becoming a standby just now"));
   }
   if (done != nullptr) waiting_.push_back(std::move(done));
+  if (phase == Phase::kCandidate) deps_.journal->Hurry();
   if (phase != Phase::kStandby) return;
   phase_ = Phase::kCandidate;
   TakeEpoch();
@@ -122,6 +147,10 @@ void HaRole::TakeEpoch() {
 
 void HaRole::Recover(uint64_t epoch) {
   const auto next = [this, epoch](const StatusOr<TxId>& end) {
+    if (end.status().code() == Code::kDataLoss) {
+      // Our image is the newest there is: it must not make way for another's.
+      return StayStandby(FailedPreconditionError(end.status().message()));
+    }
     if (!end.ok()) return StayStandby(end.status());
     ReadRest(epoch, *end);
   };

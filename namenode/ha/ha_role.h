@@ -97,6 +97,10 @@ class HaRole {
   // For a call that only an active NameNode answers, while we are not.
   void WhenClear(StandbyCalls::Go go) { calls_.Wait(std::move(go)); }
 
+  // For orders that change what DataNodes hold: runs `work` once all that was logged is durable and
+  // the journal confirms the turn in which it was asked; never when that turn ends before.
+  void WhenConfirmed(std::function<void()> work);
+
   // A DataNode has obeyed a higher epoch than ours.
   void HearOfEpoch(uint64_t known);
 
@@ -124,6 +128,7 @@ class HaRole {
   // From time to time: what is to change by itself?
   void Look();
   void LookAfterTurn();
+  void LookAfterLeaving();
   bool SomebodyElseShouldLead();
 
   const Dependencies deps_;

@@ -62,17 +62,19 @@ void LogFollower::Read(std::function<void(StatusOr<LoggedEdits>)> next) {
 
 void LogFollower::Take(const StatusOr<LoggedEdits>& edits) {
   const Status applied = edits.ok() ? deps_.namesystem->Follow(*edits) : edits.status();
-  if (!applied.ok() && (edits.ok() || applied.code() == Code::kDataLoss)) {
+  if (!applied.ok() && (edits.ok() || applied.code() == Code::kDataLoss ||
+                        applied.code() == Code::kFailedPrecondition)) {
     return deps_.on_failure(applied);
   }
-  const bool at_end = edits.ok() && edits->empty();
+  const bool at_end = edits.ok() && edits->reaches_end();
   bool first_end = false;
   bool first_error = false;
   {
     MutexLock lock(mu_);
     if (at_end) first_end = !std::exchange(end_reached_, true);
     first_error = !std::exchange(unreachable_, !edits.ok()) && !edits.ok();
-    pause_ = at_end ? std::min(2 * pause_, kLongestPause) : kLookInterval / 2;
+    // Edits gather until the next look: a read for each batch would cost as much as writing it.
+    pause_ = at_end && edits->empty() ? std::min(2 * pause_, kLongestPause) : kLookInterval / 2;
     if (!edits.ok()) pause_ = kRetryPause;
     next_try_ = deps_.clock->Now() + (edits.ok() && !at_end ? Duration(0) : pause_);
   }

@@ -54,9 +54,10 @@ TxId NumberOf(const Frame& frame) {
 }
 
 Status Damaged(const std::string& path, TxId last) {
-  return DataLossError("the journal is damaged: " + path + " does not go on behind edit " +
-                       std::to_string(last.value()) +
-                       "; empty its directory, and the other JournalNodes will fill it again");
+  return DataLossError(
+      "the journal is damaged: " + path + " does not go on behind edit " +
+      std::to_string(last.value()) +
+      "; run `tusk journalnode -replace`, and the other JournalNodes will fill it again");
 }
 
 }  // namespace
@@ -387,6 +388,7 @@ StatusOr<JournalEdits> JournalLog::Read(TxId after, TxId upto, size_t max_bytes)
       }
       if (!edits.frames.empty() && edits.frames.size() + whole.size() > max_bytes) return edits;
       edits.frames += whole;
+      edits.reaches_end = NumberOf(frame) == upto;
     }
     if (!edits.frames.empty()) return edits;
     if (size == left) return Damaged(segment.path, edits.before.txid);

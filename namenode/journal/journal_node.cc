@@ -12,7 +12,13 @@ constexpr const char* kRecordFile = "journal";
 
 PLANTED_BUG(kNoEpochCheck, "planted.journal_no_epoch_check");
 PLANTED_BUG(kFreesVoteEarly, "planted.journal_frees_vote_early");
-PLANTED_BUG(kEmptiedVotes, "planted.journal_emptied_votes");
+
+// They become lines of the record.
+bool NamesAreLines(const JournalRequest& request) {
+  const auto is_line = [](const std::string& name) { return name.find('\n') == std::string::npos; };
+  return is_line(request.process) && is_line(request.cluster_id) &&
+         std::ranges::all_of(request.membership.members, is_line);
+}
 
 }  // namespace
 
@@ -35,12 +41,12 @@ Status JournalNode::Load() {
   } else if (text.status().code() != Code::kNotFound) {
     return text.status();
   } else if (!log_->empty()) {
-    return DataLossError(path +
-                         " is missing, but there are edits beside it: empty the directory, "
-                         "and the other JournalNodes will fill it again");
+    return DataLossError(
+        path +
+        " is missing, but there are edits beside it: run `tusk journalnode -replace`, "
+        "and the other JournalNodes will fill it again");
   } else {
     record_.member = options_.new_member;
-    record_.admitted = kEmptiedVotes.Chosen();
     RETURN_IF_ERROR(env_->WriteFileAtomically(path, FormatJournalRecord(record_)));
   }
   vote_until_ = clock_->Now() + options_.lease;
@@ -74,8 +80,7 @@ JournalVerdict JournalNode::Decide(const JournalRequest& request, std::string* d
     *detail = "it belongs to cluster " + record_.cluster_id;
     return JournalVerdict::kForeign;
   }
-  if (request.process.find('\n') != std::string::npos ||
-      request.cluster_id.find('\n') != std::string::npos) {
+  if (!NamesAreLines(request)) {
     *detail = "a name with a line break in it";
     return JournalVerdict::kCannotWrite;
   }
@@ -93,6 +98,8 @@ JournalVerdict JournalNode::Decide(const JournalRequest& request, std::string* d
       return Release(request, detail);
     case JournalRequest::Kind::kForm:
       return Form(request, detail);
+    case JournalRequest::Kind::kRebuild:
+      return Rebuild(request, detail);
     case JournalRequest::Kind::kAdmit: {
       const JournalVerdict verdict = Authorize(request, detail);
       if (verdict != JournalVerdict::kOk) return verdict;
@@ -127,9 +134,10 @@ JournalVerdict JournalNode::Keep(const JournalRecord& record, std::string* detai
 }
 
 JournalVerdict JournalNode::Authorize(const JournalRequest& request, std::string* detail) {
-  if (request.membership < record_.membership) return JournalVerdict::kOldMembership;
+  if (request.membership.number < record_.membership.number) return JournalVerdict::kOldMembership;
   JournalRecord next = record_;
   next.membership = request.membership;
+  next.admitted = record_.admitted && next.membership.Has(record_.member);
   const bool promised = request.process == record_.process && request.epoch >= record_.since &&
                         request.epoch <= record_.epoch;
   if (promised) {
@@ -190,8 +198,25 @@ JournalVerdict JournalNode::Form(const JournalRequest& request, std::string* det
   JournalRecord member = record_;
   member.cluster_id = request.cluster_id;
   member.admitted = true;
-  member.membership = std::max<uint64_t>(member.membership, 1);
+  member.membership = request.membership;
   return Keep(member, detail);
+}
+
+// The journal does not count while its edits go: a crash must not leave a voter with half a log.
+JournalVerdict JournalNode::Rebuild(const JournalRequest& request, std::string* detail) {
+  if (request.before.epoch <= record_.epoch) return JournalVerdict::kNewerEpoch;
+  JournalRecord next{.cluster_id = request.cluster_id,
+                     .member = record_.member,
+                     .membership = request.membership,
+                     .epoch = request.before.epoch,
+                     .released = request.before.epoch};
+  if (const JournalVerdict kept = Keep(next, detail); kept != JournalVerdict::kOk) return kept;
+  if (const Status begun = log_->BeginAfter(request.before); !begun.ok()) {
+    *detail = begun.message();
+    return JournalVerdict::kCannotWrite;
+  }
+  next.admitted = true;
+  return Keep(next, detail);
 }
 
 // ---- edits for others, and from them -----------------------------------------------------------

@@ -8,7 +8,7 @@
 //
 // A journal that begins with an empty directory does not count (`admitted`): it may have lost a
 // promise and edits. It is counted again by a writer that has a majority of the others, once it
-// holds what they hold.
+// holds what they hold. The same goes for one that hears of a membership without it.
 //
 // Owns:    <dir>/journal (journal_record.h) and the segments beside it (journal_log.h).
 // Threads: not thread-safe. Calls wait for the disk.
@@ -59,6 +59,7 @@ class JournalNode {
   JournalVerdict Append(const JournalRequest& request, std::string* detail);
   JournalVerdict Release(const JournalRequest& request, std::string* detail);
   JournalVerdict Form(const JournalRequest& request, std::string* detail);
+  JournalVerdict Rebuild(const JournalRequest& request, std::string* detail);
   bool VoteIsFreeFor(const std::string& process) const;
   JournalVerdict Keep(const JournalRecord& record, std::string* detail);
 

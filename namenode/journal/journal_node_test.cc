@@ -43,7 +43,7 @@ class JournalNodeTest : public testing::Test {
 
   JournalVerdict Ask(JournalRequest request) {
     request.cluster_id = "CID-1";
-    if (request.membership == 0) request.membership = 1;
+    if (request.membership.number == 0) request.membership = {1, {"m1"}};
     return node_->Handle(request).verdict;
   }
   JournalVerdict Promise(uint64_t epoch, const std::string& process) {
@@ -65,6 +65,26 @@ class JournalNodeTest : public testing::Test {
   FakeClock clock_;
   std::unique_ptr<JournalNode> node_;
 };
+
+TEST_F(JournalNodeTest, OneWhosePlaceAnotherHasTakenCountsNoMore) {
+  const Membership without{2, {"x", "y", "z"}};
+  EXPECT_EQ(Ask({.kind = Kind::kPromise, .membership = without, .epoch = 1, .process = "a"}),
+            JournalVerdict::kOk);
+  Open();
+  EXPECT_FALSE(node_->state().admitted);
+  EXPECT_EQ(node_->state().membership, without);
+}
+
+TEST_F(JournalNodeTest, ARebuiltJournalShutsOutTheWritersOfTheOldLog) {
+  EXPECT_EQ(Append(3, "a", 1, 5), JournalVerdict::kOk);
+  const EditPosition begin{TxId(1000), 9};
+  EXPECT_EQ(Ask({.kind = Kind::kRebuild, .before = begin}), JournalVerdict::kOk);
+  Open();
+  EXPECT_EQ(node_->state().last, begin);
+  EXPECT_EQ(Append(3, "a", 6, 6), JournalVerdict::kNewerEpoch);
+  EXPECT_EQ(Promise(10, "b"), JournalVerdict::kOk);
+  EXPECT_EQ(Ask({.kind = Kind::kRebuild, .before = begin}), JournalVerdict::kNewerEpoch);
+}
 
 TEST_F(JournalNodeTest, NobodyElseIsPromisedAnythingWhileAVoteLives) {
   EXPECT_EQ(Promise(1, "a"), JournalVerdict::kOk);
@@ -142,14 +162,14 @@ TEST_F(JournalNodeTest, AJournalThatLostItsDiskDoesNotCountUntilItIsAdmitted) {
   JournalRequest admit{.kind = Kind::kAdmit,
                        .cluster_id = "CID-1",
                        .member = "m1",
-                       .membership = 7,
+                       .membership = {7, {"m2"}},
                        .epoch = 3,
                        .process = "a"};
   EXPECT_EQ(node.Handle(admit).verdict, JournalVerdict::kOtherMember) << "meant for the old one";
   admit.member = "m2";
   EXPECT_EQ(node.Handle(admit).verdict, JournalVerdict::kOk);
   EXPECT_TRUE(node.state().admitted);
-  admit.membership = 6;
+  admit.membership.number = 6;
   EXPECT_EQ(node.Handle(admit).verdict, JournalVerdict::kOldMembership);
 }
 

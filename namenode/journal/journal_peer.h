@@ -12,6 +12,7 @@
 #include "common/base/clock.h"
 #include "common/base/status.h"
 #include "common/protocol/ids.h"
+#include "namenode/journal/membership.h"
 
 namespace tusk::namenode {
 
@@ -37,12 +38,13 @@ struct JournalRequest {
     kRelease,  // the vote is given back, for good
     kAdmit,    // you count again, your log is complete
     kForm,     // be a member of a new quorum; for a journal that holds nothing
+    kRebuild,  // the same whatever you hold: the log begins anew behind `before`
   };
 
   Kind kind = Kind::kAsk;
   std::string cluster_id;
-  std::string member;       // whom it is for, by JournalState::member; empty: whoever is there
-  uint64_t membership = 0;  // the newest number that the caller knows
+  std::string member;     // whom it is for, by JournalState::member; empty: whoever is there
+  Membership membership;  // the newest that the caller knows
   uint64_t epoch = 0;
   std::string process;  // who asks: another one for each turn of writing
 
@@ -56,9 +58,9 @@ struct JournalRequest {
 };
 
 struct JournalState {
-  std::string member;        // drawn when the directory was made: another one after a lost disk
-  uint64_t membership = 0;   // grows whenever a journal is admitted anew
-  bool admitted = false;     // whether it counts towards a majority
+  std::string member;  // drawn when the directory was made: another one after a lost disk
+  Membership membership;
+  bool admitted = false;     // whether it counts, provided the newest membership has it
   uint64_t epoch = 0;        // the newest that it has promised,
   std::string process;       // to this one,
   uint64_t since = 0;        // and to nobody else from this epoch on
@@ -100,7 +102,8 @@ struct JournalReadRequest {
 struct JournalEdits {
   // Of the first; behind JournalReadRequest::after when older ones were purged.
   EditPosition before;
-  std::string frames;  // none: there are no more yet, and the epoch before them is not told
+  std::string frames;        // none: there are no more yet, and the epoch before them is not told
+  bool reaches_end = false;  // the journal has nothing to tell behind these
 };
 
 // Threads: thread-safe. `done` is called once for each call, by a thread that holds no lock; after

@@ -39,6 +39,12 @@ bool TakeNumber(std::string_view* text, std::string_view key, uint64_t* out) {
   return error == std::errc() && rest == end;
 }
 
+bool TakeMembership(std::string_view* text, Membership* out) {
+  if (!TakeNumber(text, "membership", &out->number)) return false;
+  for (std::string member; TakeText(text, "with", &member);) out->members.push_back(member);
+  return true;
+}
+
 std::string ChecksumLine(std::string_view text) {
   char digits[9];
   std::snprintf(digits, sizeof(digits), "%08x", Crc32c(text));
@@ -54,7 +60,8 @@ std::string FormatJournalRecord(const JournalRecord& record) {
   };
   add("cluster", record.cluster_id);
   add("member", record.member);
-  add("membership", std::to_string(record.membership));
+  add("membership", std::to_string(record.membership.number));
+  for (const std::string& member : record.membership.members) add("with", member);
   add("admitted", record.admitted ? "1" : "0");
   add("epoch", std::to_string(record.epoch));
   add("process", record.process);
@@ -66,7 +73,7 @@ std::string FormatJournalRecord(const JournalRecord& record) {
 StatusOr<JournalRecord> ParseJournalRecord(std::string_view text, std::string_view where) {
   const Status damaged = DataLossError(
       std::string(where) +
-      " is damaged: empty the journal's directory, and the others will fill it again");
+      " is damaged: run `tusk journalnode -replace`, and the others will fill it again");
   const size_t sum_at = text.rfind(kChecksum);
   if (sum_at == std::string_view::npos ||
       text.substr(sum_at) != ChecksumLine(text.substr(0, sum_at))) {
@@ -80,8 +87,7 @@ StatusOr<JournalRecord> ParseJournalRecord(std::string_view text, std::string_vi
   JournalRecord record;
   uint64_t admitted = 0;
   if (!TakeText(&rest, "cluster", &record.cluster_id) ||
-      !TakeText(&rest, "member", &record.member) ||
-      !TakeNumber(&rest, "membership", &record.membership) ||
+      !TakeText(&rest, "member", &record.member) || !TakeMembership(&rest, &record.membership) ||
       !TakeNumber(&rest, "admitted", &admitted) || !TakeNumber(&rest, "epoch", &record.epoch) ||
       !TakeText(&rest, "process", &record.process) || !TakeNumber(&rest, "since", &record.since) ||
       !TakeNumber(&rest, "released", &record.released) || !rest.empty()) {

@@ -8,13 +8,14 @@
 #include <string_view>
 
 #include "common/base/status.h"
+#include "namenode/journal/membership.h"
 
 namespace tusk::namenode {
 
 struct JournalRecord {
   std::string cluster_id;  // empty: of no cluster yet
   std::string member;
-  uint64_t membership = 0;
+  Membership membership;
   bool admitted = false;
 
   uint64_t epoch = 0;     // the newest that was promised

@@ -17,7 +17,7 @@ void QuorumJournal::TakeEpoch(uint64_t above, std::function<void(StatusOr<uint64
       // Late words of an earlier turn must not pass for ours.
       process_ = options_.process + "." + std::to_string(++turns_);
       for (Member& member : members_) {
-        member.held = member.told_committed = TxId(0);
+        member.held = member.told_committed = member.owed = TxId(0);
         member.vote_until = TimePoint();
         member.elected = member.refuses = false;
         member.busy = 0;
@@ -34,6 +34,15 @@ void QuorumJournal::GiveUp() {
     MutexLock lock(mu_);
     if (turn_ == Turn::kNone && candidacy_.phase == Phase::kNone) return;
     EndTurnLocked(CancelledError("the NameNode gives the edit log up"), &out);
+  }
+  Run(out);
+}
+
+void QuorumJournal::Hurry() {
+  Outbox out;
+  {
+    MutexLock lock(mu_);
+    if (candidacy_.phase == Phase::kWaiting || candidacy_.phase == Phase::kAsking) AskLocked(&out);
   }
   Run(out);
 }
@@ -83,20 +92,23 @@ void QuorumJournal::OnVoteLocked(size_t i, const Sent& sent, bool current,
     return;
   }
   member.trouble = answer.ok() ? Refusal(*answer) : answer.status().message();
-  member.foreign = answer.ok() && answer->verdict == JournalVerdict::kForeign;
-  member.vote = yes && answer->state.admitted ? Vote::kYes : Vote::kNo;
+  member.vote = yes ? Vote::kYes : Vote::kNo;
   if (member.vote == Vote::kYes) member.promise = answer->state;
   CountVotesLocked(out);
+}
+
+// What was promised under an older number of the membership is void.
+bool QuorumJournal::VotesForUsLocked(const Member& member) const {
+  return member.vote == Vote::kYes && CountsLocked(member, member.promise) &&
+         (candidacy_.phase == Phase::kAsking ||
+          member.promise.membership.number == membership_.number);
 }
 
 void QuorumJournal::CountVotesLocked(Outbox* out) {
   size_t yes = 0;
   size_t no = 0;
   for (const Member& member : members_) {
-    // What was promised under an older number of the membership is void.
-    const bool valid =
-        candidacy_.phase == Phase::kAsking || member.promise.membership == membership_;
-    if (member.vote == Vote::kYes && valid) {
+    if (VotesForUsLocked(member)) {
       ++yes;
     } else if (member.vote != Vote::kOpen) {
       ++no;
@@ -110,23 +122,19 @@ void QuorumJournal::CountVotesLocked(Outbox* out) {
 }
 
 void QuorumJournal::WonLocked(Outbox* out) {
-  const auto votes = [&](const Member& member) {
-    return member.vote == Vote::kYes && member.promise.membership == membership_;
-  };
   if (turn_ == Turn::kReadingTail || turn_ == Turn::kOpen) {
     // Who has written meanwhile has left a newer log on one of them.
     const EditPosition end = turn_ == Turn::kOpen ? window_.last() : recovery_.end;
-    if (std::any_of(members_.begin(), members_.end(), [&](const Member& member) {
-          return votes(member) && IsNewer(member.promise.last, end);
-        })) {
-      return EndTurnLocked(Fenced(), out);
+    for (const Member& member : members_) {
+      if (VotesForUsLocked(member) && IsNewer(member.promise.last, end))
+        return EndTurnLocked(Fenced(), out);
     }
     ++counters_.continued;
     if (turn_ == Turn::kOpen) RenewLocked();
   } else {
     if (turn_ == Turn::kNone) ++counters_.turns;
     turn_ = Turn::kBegun;
-    for (Member& member : members_) member.elected = votes(member);
+    for (Member& member : members_) member.elected = VotesForUsLocked(member);
   }
   lapsed_ = false;
   epoch_ = candidacy_.epoch;
@@ -162,14 +170,13 @@ void QuorumJournal::FailedLocked(Outbox* out) {
   ++(promising ? counters_.failed_votes : counters_.failed_asks);
   const bool idle = turn_ == Turn::kNone || lapsed_;
   if (promising && idle) ReleaseLocked(candidacy_.epoch, out);
-  // Empty journals stay so, and those of another cluster: waiting would not help.
-  const auto useless = std::count_if(members_.begin(), members_.end(), [](const Member& member) {
-    return member.foreign || (member.known && !member.state.admitted);
-  });
-  const bool unformed = static_cast<size_t>(useless) == members_.size();
-  if (candidacy_.done != nullptr && (unformed || clock_->Now() >= candidacy_.give_up_at)) {
-    out->push_back([done = std::exchange(candidacy_.done, nullptr),
-                    why = NoMajorityLocked(unformed)] { done(why); });
+  // Journals that are all empty stay so until an operator acts, who should hear of it at once.
+  const bool unformed = std::ranges::all_of(
+      members_, [](const Member& member) { return member.known && !member.state.admitted; });
+  const Status why = NoMajorityLocked();
+  if (candidacy_.done != nullptr && (unformed || why.code() == Code::kFailedPrecondition ||
+                                     clock_->Now() >= candidacy_.give_up_at)) {
+    out->push_back([done = std::exchange(candidacy_.done, nullptr), why] { done(why); });
   }
   if (lapsed_ || candidacy_.done != nullptr) {
     WaitLocked(promising ? 1 : 4);
@@ -186,14 +193,23 @@ void QuorumJournal::WaitLocked(int divisor) {
   candidacy_.until = clock_->Now() + wait / divisor;
 }
 
-Status QuorumJournal::NoMajorityLocked(bool for_good) const {
+Status QuorumJournal::NoMajorityLocked() const {
+  if (membership_.number != 0 && membership_.members.size() != members_.size()) {
+    return FailedPreconditionError("the quorum has " + std::to_string(membership_.members.size()) +
+                                   " JournalNodes, and dfs.namenode.shared.edits.dir names " +
+                                   std::to_string(members_.size()) + ": it has to name them all");
+  }
   std::string each;
   for (const Member& member : members_) {
     each += "; " + member.peer->name() + ": " +
             (member.trouble.empty() ? std::string("it is ready") : member.trouble);
   }
   const std::string text = "no majority of the JournalNodes lets us write the edit log" + each;
-  return for_good ? FailedPreconditionError(text) : UnavailableError(text);
+  const auto foreign = static_cast<size_t>(std::ranges::count_if(members_, &Member::foreign));
+  if (foreign < majority()) return UnavailableError(text);
+  return FailedPreconditionError(
+      text + "; this NameNode belongs to " + options_.cluster_id +
+      ": correct dfs.namenode.shared.edits.dir or dfs.namenode.name.dir");
 }
 
 // ---- the votes that a turn rests on ------------------------------------------------------------
@@ -201,7 +217,7 @@ Status QuorumJournal::NoMajorityLocked(bool for_good) const {
 TimePoint QuorumJournal::LeaseUntilLocked() const {
   std::vector<TimePoint> until;
   for (const Member& member : members_) {
-    if (member.known && member.state.admitted) until.push_back(member.vote_until);
+    if (CountsLocked(member, member.state)) until.push_back(member.vote_until);
   }
   if (until.size() < majority()) return TimePoint();
   std::sort(until.begin(), until.end(), std::greater<>());

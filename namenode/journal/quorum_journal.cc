@@ -12,19 +12,18 @@ namespace {
 
 PLANTED_BUG(kAnswersEarly, "planted.journal_answers_early");
 
-// Numbers of the membership are never equal for two writers: the epoch stands in front.
-uint64_t NextMembership(uint64_t last, uint64_t epoch) {
-  return std::max(last + 1, epoch << 20);
-}
-
 }  // namespace
 
 QuorumJournal::QuorumJournal(QuorumJournalOptions options,
                              std::vector<std::unique_ptr<JournalPeer>> journals, const Clock* clock,
                              Timer* timer, Random random)
-    : options_(std::move(options)), clock_(clock), members_(journals.size()), random_(random) {
-  for (size_t i = 0; i < journals.size(); ++i) members_[i].peer = std::move(journals[i]);
-  preferred_ = random_.Below(members_.size());
+    : options_(std::move(options)),
+      clock_(clock),
+      peers_(std::move(journals)),
+      reader_(&peers_, clock),
+      members_(peers_.size()),
+      random_(random) {
+  for (size_t i = 0; i < peers_.size(); ++i) members_[i].peer = peers_[i].get();
   timer_ = timer->Every(options_.tick, [this] { Tick(); });
 }
 
@@ -39,7 +38,7 @@ std::string QuorumJournal::Refusal(const JournalAnswer& answer) {
       return answer.state.admitted
                  ? ""
                  : "it is empty and does not count yet (a new cluster: tusk namenode "
-                   "-initializeSharedEdits)";
+                   "-initializeSharedEdits; most disks lost: tusk journalnode -replace -force)";
     case JournalVerdict::kVoteGiven:
       return "it has given its vote to " + answer.state.process;
     case JournalVerdict::kNewerEpoch:
@@ -97,26 +96,29 @@ void QuorumJournal::CallLocked(size_t i, JournalRequest request, Sent sent, Outb
   sent.at = clock_->Now();
   sent.turn = turns_;
   sent.epoch = request.epoch;
-  sent.membership = request.membership;
   sent.committed = request.committed;
   if (request.kind == JournalRequest::Kind::kAppend ||
       request.kind == JournalRequest::Kind::kAdmit) {
     members_[i].busy = sent.number;
+    members_[i].coming = sent.last;
   }
-  out->push_back(
-      [this, i, sent, request = std::move(request), peer = members_[i].peer.get(), guard = guard_] {
-        peer->Call(request, [this, i, sent, guard](const StatusOr<JournalAnswer>& answer) {
-          guard->Wrap([&] { OnAnswer(i, sent, answer); })();
-        });
-      });
+  out->push_back([this, i, sent, request = std::move(request), peer = members_[i].peer,
+                  guard = guard_]() mutable {
+    peer->Call(std::move(request), [this, i, sent, guard](const StatusOr<JournalAnswer>& answer) {
+      guard->Wrap([&] { OnAnswer(i, sent, answer); })();
+    });
+  });
 }
 
 void QuorumJournal::OnAnswer(size_t i, const Sent& sent, const StatusOr<JournalAnswer>& answer) {
+  if (answer.ok()) reader_.Heard(i);
   Outbox out;
   {
     MutexLock lock(mu_);
     Member& member = members_[i];
-    const bool current = answer.ok() && NoteStateLocked(i, sent, answer->state);
+    // What a journal of another cluster has promised, and to whom, is nothing to us.
+    member.foreign = answer.ok() && answer->verdict == JournalVerdict::kForeign;
+    const bool current = answer.ok() && !member.foreign && NoteStateLocked(i, sent, answer->state);
     if (current && answer->verdict == JournalVerdict::kOk && sent.turn == turns_ &&
         sent.number > released_at_ && sent.kind != JournalRequest::Kind::kAsk &&
         sent.kind != JournalRequest::Kind::kRelease) {
@@ -135,6 +137,7 @@ void QuorumJournal::OnAnswer(size_t i, const Sent& sent, const StatusOr<JournalA
         break;
       case JournalRequest::Kind::kRelease:
       case JournalRequest::Kind::kForm:
+      case JournalRequest::Kind::kRebuild:
         break;
     }
     if (turn_ != Turn::kNone && IsLostLocked()) EndTurnLocked(Fenced(), &out);
@@ -148,7 +151,7 @@ bool QuorumJournal::NoteStateLocked(size_t i, const Sent& sent, const JournalSta
   if (member.known && state.member != member.state.member) {
     // Who answers what was asked after we knew another one is the newer of the two.
     if (sent.number <= member.learnt) return false;
-    member.held = member.told_committed = TxId(0);
+    member.held = member.told_committed = member.owed = TxId(0);
     member.vote_until = TimePoint();
     member.vote = Vote::kNo;
     member.elected = false;
@@ -164,7 +167,7 @@ bool QuorumJournal::NoteStateLocked(size_t i, const Sent& sent, const JournalSta
     member.state = state;
   }
   highest_epoch_ = std::max({highest_epoch_, state.epoch, state.last.epoch});
-  membership_ = std::max(membership_, state.membership);
+  if (state.membership.number > membership_.number) membership_ = state.membership;
   return true;
 }
 
@@ -185,6 +188,7 @@ void QuorumJournal::Append(JournalBatch batch, std::function<void(Status)> done)
       if (epoch_ != told_epoch_) batch.frames = WithEpoch(batch.frames, TxId(0), epoch_);
       CHECK(window_.Add(batch.frames));
       append_last_ = batch.last;
+      crowded_ = batch.last.value() - batch.first.value() + 1 >= options_.crowded_edits;
       append_done_ = std::move(done);
       FeedAllLocked(/*tick=*/false, &out);
     }
@@ -211,7 +215,23 @@ QuorumCounters QuorumJournal::counters() const {
 }
 
 void QuorumJournal::FeedAllLocked(bool tick, Outbox* out) {
-  for (size_t i = 0; i < members_.size(); ++i) FeedLocked(i, tick, out);
+  // Those that were quickest with the last batch come first.
+  for (const bool quick : {true, false}) {
+    for (size_t i = 0; i < members_.size(); ++i) {
+      if ((members_[i].held >= committed_) == quick) FeedLocked(i, tick, out);
+    }
+  }
+}
+
+// Whether a majority has the last edit, or has it on its way.
+bool QuorumJournal::MajorityIsFedLocked() const {
+  size_t fed = 0;
+  for (const Member& member : members_) {
+    const TxId upto = std::max(member.held, member.busy != 0 ? member.coming : TxId(0));
+    if (upto >= window_.last().txid && member.trouble.empty() && CountsLocked(member, member.state))
+      ++fed;
+  }
+  return fed >= majority();
 }
 
 void QuorumJournal::FeedLocked(size_t i, bool tick, Outbox* out) {
@@ -224,6 +244,7 @@ void QuorumJournal::FeedLocked(size_t i, bool tick, Outbox* out) {
     CallLocked(i, {.kind = JournalRequest::Kind::kAsk}, {}, out);
     return;
   }
+  if (crowded_ && !tick && MajorityIsFedLocked()) return;
   JournalRequest request{.kind = JournalRequest::Kind::kAppend, .epoch = epoch_};
   Sent sent;
   if (turn_ == Turn::kOpen && member.known) {
@@ -263,8 +284,8 @@ void QuorumJournal::OnAppendedLocked(size_t i, const Sent& sent, bool current,
                                      const StatusOr<JournalAnswer>& answer, Outbox* out) {
   Member& member = members_[i];
   const TimePoint now = clock_->Now();
-  if (!answer.ok()) {
-    member.trouble = answer.status().message();
+  if (!answer.ok() || member.foreign) {
+    member.trouble = answer.ok() ? answer->detail : answer.status().message();
     member.next = now + options_.heartbeat;
     return;
   }
@@ -311,7 +332,7 @@ void QuorumJournal::CommitLocked(Outbox* out) {
   std::vector<TxId> held;
   TxId all_have = window_.last().txid;
   for (const Member& member : members_) {
-    if (member.known && member.state.admitted) held.push_back(member.held);
+    if (CountsLocked(member, member.state)) held.push_back(member.held);
     all_have = std::min(all_have, member.held);
   }
   const size_t needed = kAnswersEarly.Chosen() ? 1 : majority();
@@ -331,34 +352,6 @@ void QuorumJournal::CommitLocked(Outbox* out) {
     out->push_back(
         [done = std::exchange(recovery_.done, nullptr), first = first_] { done(first); });
   }
-}
-
-// A journal that came with an empty directory. The number goes up first, on a majority of the
-// others: from then on no candidate counts a promise that this one has forgotten.
-void QuorumJournal::AdmitLocked(size_t i, Outbox* out) {
-  Member& member = members_[i];
-  if (turn_ != Turn::kOpen || lapsed_ || committed_ < first_ || !member.known ||
-      member.state.admitted || member.busy != 0) {
-    return;
-  }
-  if (member.raised_for != member.state.member) {
-    member.raised_for = member.state.member;
-    member.raised_number = membership_ = NextMembership(membership_, epoch_);
-    for (Member& other : members_) other.next_beat = TimePoint();
-  }
-  size_t others = 0;
-  for (const Member& other : members_) {
-    const JournalState& state = other.state;
-    if (&other != &member && other.known && state.admitted && !other.refuses &&
-        state.process == process_ && state.since <= epoch_ &&
-        state.membership >= member.raised_number) {
-      ++others;
-    }
-  }
-  if (others < majority() || member.held < committed_) return;
-  CallLocked(i,
-             {.kind = JournalRequest::Kind::kAdmit, .member = member.state.member, .epoch = epoch_},
-             {}, out);
 }
 
 }  // namespace tusk::namenode

@@ -18,8 +18,8 @@
 //
 // A journal that does not answer, or whose disk is full, is left behind: only the newest edits are
 // kept for it, and further ones it reads from a peer. One that has lost its disk does not count
-// until it holds everything again and a majority of the others has noted a higher number of the
-// membership: what it promised before is void from then on.
+// until it holds everything again and a majority of the others has noted a membership with its new
+// id: what it promised before is void from then on.
 //
 // Owns:    the ways to the journals, the newest edits. Borrows clock and timer.
 // Threads: thread-safe. Callbacks come on the threads of the peers and the timer, without a lock.
@@ -42,6 +42,7 @@
 #include "namenode/edits/journal.h"
 #include "namenode/journal/edit_window.h"
 #include "namenode/journal/journal_peer.h"
+#include "namenode/journal/quorum_reader.h"
 
 namespace tusk::namenode {
 
@@ -59,6 +60,9 @@ struct QuorumJournalOptions {
   Duration longest_wait = std::chrono::milliseconds(500);
   size_t window_bytes = 32 << 20;  // of edits kept for journals that lag
   size_t message_bytes = 1 << 20;  // of edits sent at once
+  // A batch of so many edits shows load. It goes to a majority at once and to the others with the
+  // next tick, together with all since: they are spared most of their syncs.
+  int64_t crowded_edits = 8;
 };
 
 // How often what happened, since the start.
@@ -95,6 +99,7 @@ class QuorumJournal final : public Journal {
   // Takes no lock.
   bool HoldsLease() const override;
   void GiveUp() override EXCLUDES(mu_);
+  void Hurry() override EXCLUDES(mu_);
   bool turns_last() const override { return true; }
 
   QuorumCounters counters() const EXCLUDES(mu_);
@@ -108,27 +113,27 @@ class QuorumJournal final : public Journal {
   enum class Vote : uint8_t { kOpen, kYes, kNo };
 
   struct Member {
-    std::unique_ptr<JournalPeer> peer;  // constant
-    bool known = false;                 // has ever answered
-    JournalState state;                 // the newest it has told
-    int64_t told_state = 0;             // number of the call that it answered with it
-    int64_t learnt = 0;                 // calls after this one reach the directory that we know
-    std::string trouble;                // why it does not take part; empty: it does
-    bool foreign = false;               // it belongs to another cluster
+    JournalPeer* peer = nullptr;  // constant
+    bool known = false;           // has ever answered
+    JournalState state;           // the newest it has told
+    int64_t told_state = 0;       // number of the call that it answered with it
+    int64_t learnt = 0;           // calls after this one reach the directory that we know
+    std::string trouble;          // why it does not take part; empty: it does
+    bool foreign = false;         // it belongs to another cluster
 
     Vote vote = Vote::kOpen;  // in the candidacy under way
     bool elected = false;     // this turn began with its vote
     JournalState promise;     // its state when it gave its vote
     TimePoint vote_until;     // by our clock, margin included
 
-    TxId held;                   // its log is ours up to here
-    TxId told_committed;         // newest that it has heard of
-    int64_t busy = 0;            // number of the append under way; 0: none
-    TimePoint next;              // nothing is sent before
-    TimePoint next_beat;         // something is sent then, if only a sign of life
-    bool refuses = false;        // it has promised a newer epoch
-    std::string raised_for;      // its directory for which the membership's number was raised,
-    uint64_t raised_number = 0;  // and to what
+    TxId held;             // its log is ours up to here
+    TxId coming;           // the last edit of the append under way
+    TxId told_committed;   // newest that it has heard of
+    int64_t busy = 0;      // number of the append under way; 0: none
+    TimePoint next;        // nothing is sent before
+    TimePoint next_beat;   // something is sent then, if only a sign of life
+    bool refuses = false;  // it has promised a newer epoch
+    TxId owed;             // what it has to hold before it is admitted; 0: not decided yet
   };
 
   // What was asked, for its answer.
@@ -139,7 +144,6 @@ class QuorumJournal final : public Journal {
     int64_t turn = 0;       // turns_ of then
     int64_t candidacy = 0;  // 0: none
     uint64_t epoch = 0;
-    uint64_t membership = 0;
     TxId last;  // edits up to here are on its disk if it says yes
     TxId committed;
   };
@@ -163,16 +167,7 @@ class QuorumJournal final : public Journal {
     std::function<void(StatusOr<TxId>)> done;
   };
 
-  struct Reading {
-    TxId after;
-    size_t tried = 0;
-    bool nothing_new = false;
-    Status purged;
-    Status trouble;
-    std::function<void(StatusOr<LoggedEdits>)> done;  // empty: no Read is under way
-  };
-
-  size_t majority() const { return members_.size() / 2 + 1; }
+  size_t majority() const { return peers_.size() / 2 + 1; }
   static void Run(const Outbox& out);
   // Why a journal does not take part; empty: it does.
   static std::string Refusal(const JournalAnswer& answer);
@@ -188,6 +183,7 @@ class QuorumJournal final : public Journal {
   void PromiseLocked(Outbox* out) REQUIRES(mu_);
   void OnVoteLocked(size_t i, const Sent& sent, bool current, const StatusOr<JournalAnswer>& answer,
                     Outbox* out) REQUIRES(mu_);
+  bool VotesForUsLocked(const Member& member) const REQUIRES(mu_);
   void CountVotesLocked(Outbox* out) REQUIRES(mu_);
   void WonLocked(Outbox* out) REQUIRES(mu_);
   void RenewLocked() REQUIRES(mu_);
@@ -197,7 +193,7 @@ class QuorumJournal final : public Journal {
   void EndTurnLocked(const Status& why, Outbox* out) REQUIRES(mu_);
   void ReleaseLocked(uint64_t epoch, Outbox* out) REQUIRES(mu_);
   void WaitLocked(int divisor) REQUIRES(mu_);
-  Status NoMajorityLocked(bool for_good) const REQUIRES(mu_);
+  Status NoMajorityLocked() const REQUIRES(mu_);
   TimePoint LeaseUntilLocked() const REQUIRES(mu_);
   void PublishLeaseLocked() REQUIRES(mu_);
 
@@ -205,28 +201,35 @@ class QuorumJournal final : public Journal {
   void ReadTailLocked(Outbox* out) REQUIRES(mu_);
   void OnTail(int64_t turn, size_t i, const StatusOr<JournalEdits>& edits) EXCLUDES(mu_);
   void OpenLocked(Outbox* out) REQUIRES(mu_);
-  void ReadNextLocked(Outbox* out) REQUIRES(mu_);
-  void OnRead(size_t i, const StatusOr<JournalEdits>& edits) EXCLUDES(mu_);
 
   // quorum_journal.cc: edits to the journals.
   void FeedAllLocked(bool tick, Outbox* out) REQUIRES(mu_);
+  bool MajorityIsFedLocked() const REQUIRES(mu_);
   void FeedLocked(size_t i, bool tick, Outbox* out) REQUIRES(mu_);
   void OnAppendedLocked(size_t i, const Sent& sent, bool current,
                         const StatusOr<JournalAnswer>& answer, Outbox* out) REQUIRES(mu_);
   void CommitLocked(Outbox* out) REQUIRES(mu_);
-  void AdmitLocked(size_t i, Outbox* out) REQUIRES(mu_);
   std::string SourceForLocked(size_t i) const REQUIRES(mu_);
+
+  // quorum_admission.cc: who counts towards a majority.
+  // `told` is its state now, or when it gave its vote.
+  bool CountsLocked(const Member& member, const JournalState& told) const REQUIRES(mu_);
+  // The first member that answers with this id; null when there is none.
+  const Member* FindLocked(const std::string& id) const REQUIRES(mu_);
+  void AdmitLocked(size_t i, Outbox* out) REQUIRES(mu_);
 
   // Constant after construction.
   const QuorumJournalOptions options_;
   const Clock* const clock_;
+  const std::vector<std::unique_ptr<JournalPeer>> peers_;
+  QuorumReader reader_;
 
   mutable Mutex mu_;
   std::vector<Member> members_ GUARDED_BY(mu_);  // as many as ever
   Random random_ GUARDED_BY(mu_);
   int64_t calls_ GUARDED_BY(mu_) = 0;
   uint64_t highest_epoch_ GUARDED_BY(mu_) = 0;  // that any journal has told
-  uint64_t membership_ GUARDED_BY(mu_) = 0;     // newest number that we know
+  Membership membership_ GUARDED_BY(mu_);       // the newest that we know
 
   Candidacy candidacy_ GUARDED_BY(mu_);
   int64_t turns_ GUARDED_BY(mu_) = 0;
@@ -244,10 +247,9 @@ class QuorumJournal final : public Journal {
   TxId committed_ GUARDED_BY(mu_);
   TxId purge_ GUARDED_BY(mu_);
   TxId append_last_ GUARDED_BY(mu_);
+  bool crowded_ GUARDED_BY(mu_) = false;                     // the last batch was
   std::function<void(Status)> append_done_ GUARDED_BY(mu_);  // empty: no Append is under way
   Recovery recovery_ GUARDED_BY(mu_);
-  Reading reading_ GUARDED_BY(mu_);
-  size_t preferred_ GUARDED_BY(mu_) = 0;  // the journal that is read first
   QuorumCounters counters_ GUARDED_BY(mu_);
 
   std::atomic<TimePoint> lease_until_{TimePoint()};  // of a turn that goes on; changes under mu_

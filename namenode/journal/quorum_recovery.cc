@@ -16,19 +16,6 @@ TxId After(TxId txid) {
   return TxId(txid.value() + 1);
 }
 
-// False when `frames` are anything but edits that follow `after`.
-bool Unpack(std::string_view frames, TxId after, LoggedEdits* out) {
-  while (!frames.empty()) {
-    Frame frame;
-    after = After(after);
-    if (!TakeFrame(&frames, &frame) || frame.number != static_cast<uint64_t>(after.value())) {
-      return false;
-    }
-    out->Add(frame.payload);
-  }
-  return true;
-}
-
 }  // namespace
 
 // ---- the end of the log ------------------------------------------------------------------------
@@ -43,13 +30,17 @@ void QuorumJournal::Recover(TxId known, std::function<void(StatusOr<TxId>)> done
       if (!member.elected || member.promise.empty) continue;
       if (best == nullptr || IsNewer(member.promise.last, best->promise.last)) best = &member;
     }
-    if (turn_ != Turn::kBegun) {
+    // Without the lease the caller may have read edits of a later writer by now.
+    // And a voter that has lost its disk since may have been the only one of them with the newest.
+    const auto voters = static_cast<size_t>(std::ranges::count_if(members_, &Member::elected));
+    if (turn_ != Turn::kBegun || !HoldsLease() || voters < majority()) {
       refused = Fenced();
     } else if (best != nullptr && best->promise.last.txid < known) {
-      refused = DataLossError("the journals end with edit " +
-                              std::to_string(best->promise.last.txid.value()) +
-                              ", but the image holds edits up to " + std::to_string(known.value()) +
-                              ": it belongs to another log, or the journals have lost edits");
+      refused = DataLossError(
+          "the journals end with edit " + std::to_string(best->promise.last.txid.value()) +
+          ", but the image holds edits up to " + std::to_string(known.value()) +
+          ": their directories are older than the NameNode's. Put the right ones back, or empty "
+          "them, start all daemons and run `tusk journalnode -replace -force`");
     }
     if (!refused.ok()) {
       out.push_back([done = std::move(done), refused] { done(refused); });
@@ -87,7 +78,7 @@ void QuorumJournal::ReadTailLocked(Outbox* out) {
   const size_t i = recovery_.source;
   JournalReadRequest request{
       .cluster_id = options_.cluster_id, .after = window_.last().txid, .known = recovery_.end.txid};
-  out->push_back([this, i, request, turn = turns_, peer = members_[i].peer.get(), guard = guard_] {
+  out->push_back([this, i, request, turn = turns_, peer = members_[i].peer, guard = guard_] {
     peer->Read(request, [this, i, turn, guard](const StatusOr<JournalEdits>& edits) {
       guard->Wrap([&] { OnTail(turn, i, edits); })();
     });
@@ -156,74 +147,17 @@ void QuorumJournal::OpenLocked(Outbox* out) {
 // ---- reading -----------------------------------------------------------------------------------
 
 void QuorumJournal::Read(TxId after, std::function<void(StatusOr<LoggedEdits>)> done) {
-  Outbox out;
+  JournalReadRequest request{.cluster_id = options_.cluster_id, .after = after};
+  std::vector<size_t> sources;
   {
     MutexLock lock(mu_);
-    reading_ = {.after = after, .done = std::move(done)};
-    ReadNextLocked(&out);
-  }
-  Run(out);
-}
-
-void QuorumJournal::ReadNextLocked(Outbox* out) {
-  const bool writes = turn_ == Turn::kOpen && reading_.after < committed_;
-  while (reading_.tried < members_.size()) {
-    const size_t i = (preferred_ + reading_.tried++) % members_.size();
-    const Member& member = members_[i];
-    if (writes && member.held < committed_) continue;
-    JournalReadRequest request{.cluster_id = options_.cluster_id,
-                               .after = reading_.after,
-                               .known = writes ? committed_ : TxId(0)};
-    out->push_back([this, i, request, peer = member.peer.get(), guard = guard_] {
-      peer->Read(request, [this, i, guard](const StatusOr<JournalEdits>& edits) {
-        guard->Wrap([&] { OnRead(i, edits); })();
-      });
-    });
-    return;
-  }
-  StatusOr<LoggedEdits> result = LoggedEdits(After(reading_.after));
-  if (!reading_.purged.ok()) {
-    result = reading_.purged;
-  } else if (!reading_.nothing_new || writes) {
-    result = reading_.trouble.ok() ? UnavailableError("no journal has the edits behind " +
-                                                      std::to_string(reading_.after.value()))
-                                   : reading_.trouble;
-  }
-  out->push_back([done = std::exchange(reading_.done, nullptr), result] { done(result); });
-}
-
-void QuorumJournal::OnRead(size_t i, const StatusOr<JournalEdits>& edits) {
-  Outbox out;
-  {
-    MutexLock lock(mu_);
-    if (reading_.done == nullptr) return;
-    const std::string& name = members_[i].peer->name();
-    LoggedEdits logged(After(reading_.after));
-    if (!edits.ok()) {
-      reading_.trouble = edits.status().WithContext("journal " + name);
-    } else if (edits->before.txid > reading_.after) {
-      reading_.purged = DataLossError(
-          "the journals no longer hold edit " + std::to_string(After(reading_.after).value()) +
-          ", only those from " + std::to_string(After(edits->before.txid).value()) +
-          " on: an image that covers it is needed");
-    } else if (edits->frames.empty()) {
-      // This one may lag: the next question goes to another.
-      reading_.nothing_new = true;
-      preferred_ = (i + 1) % members_.size();
-      if (reading_.purged.ok() && (turn_ != Turn::kOpen || reading_.after >= committed_)) {
-        reading_.tried = members_.size();
-      }
-    } else if (!Unpack(edits->frames, reading_.after, &logged)) {
-      reading_.trouble = UnavailableError("journal " + name + " answers what are no edits");
-    } else {
-      preferred_ = i;
-      out.push_back([done = std::exchange(reading_.done, nullptr), logged = std::move(logged)] {
-        done(logged);
-      });
+    // The writer knows more to be committed than the journals do, and who holds it.
+    if (turn_ == Turn::kOpen && after < committed_) request.known = committed_;
+    for (size_t i = 0; i < members_.size(); ++i) {
+      if (members_[i].held >= request.known) sources.push_back(i);
     }
-    if (reading_.done != nullptr) ReadNextLocked(&out);
   }
-  Run(out);
+  reader_.Read(std::move(request), std::move(sources), std::move(done));
 }
 
 }  // namespace tusk::namenode

@@ -287,6 +287,9 @@ void ApplyOne(const edits::EditOp& op, NamespaceState* state, BlockChanges* chan
       state->skipped.clear();
       changes->push_back(IdsSkipped{});
       return;
+    case edits::EditOp::kRaiseFeatureLevel:
+      state->feature_level = std::max(state->feature_level, op.raise_feature_level());
+      return;
     case edits::EditOp::OP_NOT_SET:
       break;
   }

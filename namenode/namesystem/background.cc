@@ -51,12 +51,15 @@ void Namesystem::FreeDetached() {
 
 void Namesystem::CheckpointIfDue() {
   std::vector<Saver> savers;
-  if (LowOnRoom()) {  // it would take what is left
+  // It would take what is left of our disk. Full JournalNodes, though, get room by checkpoints.
+  if (shares_log_ ? low_on_room_.load() : LowOnRoom()) {
     {
       WriterLock lock(mu_);
       savers.swap(savers_);
     }
-    const Status why = UnavailableError("no checkpoint is written: " + SafeModeTip());
+    const Status why =
+        UnavailableError("no checkpoint is written: " +
+                         (shares_log_ ? "the NameNode's disk is nearly full" : SafeModeTip()));
     for (const Saver& take : savers) take(why);
     return;
   }
@@ -80,7 +83,9 @@ void Namesystem::CheckpointIfDue() {
     checkpointer_->Cut(cut);
     if (writing()) edit_log_->StartSegment();  // so that the edits before the cut can go
   }
+  cut_waits_ = true;
   const auto write = [this, savers = std::move(savers)] {
+    if (!cut_waits_.exchange(false)) return;  // SaveForNewLog has taken its place
     executor_->Post(guard_.Wrap([this, savers] { WriteCheckpoint(savers); }));
   };
   if (kImageAheadOfLog.Chosen()) return write();
@@ -119,11 +124,7 @@ void Namesystem::WriteCheckpoint(const std::vector<Saver>& savers) {
     // The next start would do it too.
     const Status purged = image_->PurgeSuperseded();
     if (!purged.ok()) LOG_WARN("image not purged error={}", purged.message());
-    if (imaged_ == nullptr) {
-      journal_->PurgeUpTo(tag->txid);
-    } else {
-      imaged_(tag->txid);
-    }
+    if (!shares_log_) journal_->PurgeUpTo(tag->txid);
   }
   for (const Saver& take : savers) {
     take(tag.ok() ? StatusOr<Image*>(image_.get()) : StatusOr<Image*>(tag.status()));
@@ -133,8 +134,7 @@ void Namesystem::WriteCheckpoint(const std::vector<Saver>& savers) {
   if (!savers_.empty()) executor_->Post(guard_.Wrap([this] { CheckpointIfDue(); }));
 }
 
-StatusOr<ImagePage> Namesystem::ReadImagePage(const std::string& after, bool without_entries) {
-  if (without_entries) return ImagePage{.txid = TxId(checkpoint_txid_.load())};
+StatusOr<ImagePage> Namesystem::ReadImagePage(const std::string& after) {
   if (checkpointing_.exchange(true)) return UnavailableError("a checkpoint is being written");
   StatusOr<ImagePage> page = image_->ReadPage(after, kBytesOfPage);
   checkpointing_.store(false);
@@ -158,9 +158,10 @@ void Namesystem::CheckRoom() {
   if (low_on_room_.exchange(low) == low) return;
   if (low) {
     LOG_WARN(
-        "the disk is nearly full: only reads are answered until there is room available={} "
+        "the disk is nearly full: {} until there is room available={} "
         "reserved={}",
-        room, options_.reserved_bytes);
+        shares_log_ ? "no checkpoint is written" : "only reads are answered", room,
+        options_.reserved_bytes);
     held_.WakeAll(HeldCalls::Wake::kEvent);  // they answer with SafeModeException
     return;
   }

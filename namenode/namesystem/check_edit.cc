@@ -227,6 +227,8 @@ Status CheckEdit(const edits::EditOp& op, const NamespaceState& state) {
       return Status::Ok();
     case edits::EditOp::kSkipIds:
       return Check(op.skip_ids(), state);
+    case edits::EditOp::kRaiseFeatureLevel:
+      return CheckFeatureLevel(op.raise_feature_level());
     case edits::EditOp::OP_NOT_SET:
       break;
   }

@@ -5,6 +5,7 @@
 
 #include "common/base/bytes.h"
 #include "common/base/check.h"
+#include "namenode/edits/skip_ids.h"
 #include "namenode/namesystem/namespace_state.h"
 #include "proto/tusk/edits.pb.h"
 #include "proto/tusk/image.pb.h"
@@ -166,7 +167,8 @@ void Checkpointer::Cut(TxId txid) {
           .last_inode = state_->last_inode,
           .last_block = state_->last_block,
           .last_generation_stamp = state_->last_generation_stamp,
-          .skipped = state_->skipped};
+          .skipped = state_->skipped,
+          .feature_level = state_->feature_level};
   // Dropped entries first: the same call may have come again since.
   for (std::string& key : state_->retries.TakeDropped()) {
     others_.emplace_back(ImageRecord::kRetry, Encoded(std::move(key), {}));
@@ -177,6 +179,12 @@ void Checkpointer::Cut(TxId txid) {
                          Encoded(DatanodeKey(uuid), EncodeDatanode(state_->datanodes.at(uuid))));
   }
   state_->changed_datanodes.clear();
+}
+
+void Checkpointer::Skip(const SkippedIds& ids) {
+  AddSkipped(ids, &tag_.skipped);
+  tag_.last_block = ids.last_block;
+  tag_.last_generation_stamp = ids.last_stamp;
 }
 
 bool Checkpointer::EncodeSlice(std::vector<Encoded>* out) {
@@ -281,6 +289,7 @@ StatusOr<ImageTag> Checkpointer::Load(Image* image, NamespaceState* state) {
   state->last_block = tag.last_block;
   state->last_generation_stamp = tag.last_generation_stamp;
   state->skipped = tag.skipped;
+  state->feature_level = tag.feature_level;
   std::sort(retries.begin(), retries.end(),
             [](const auto& a, const auto& b) { return a.time_ms < b.time_ms; });
   for (RetryCache::Entry& entry : retries) state->retries.Add(std::move(entry));

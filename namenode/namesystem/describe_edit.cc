@@ -69,6 +69,8 @@ std::string DescribeEdit(const edits::EditOp& op, const NamespaceState& state) {
       return "ids given out";
     case edits::EditOp::kReleaseReplicas:
       return "the release of replicas";
+    case edits::EditOp::kRaiseFeatureLevel:
+      return "a higher feature level";
     case edits::EditOp::OP_NOT_SET:
       break;
   }

@@ -160,7 +160,8 @@ StatusOr<std::optional<ImageTag>> SalvageImage(Image* damaged, Image* to, const 
     made = {.txid = tag->txid,
             .last_block = tag->last_block,
             .last_generation_stamp = tag->last_generation_stamp,
-            .skipped = tag->skipped};
+            .skipped = tag->skipped,
+            .feature_level = tag->feature_level};
   }
   tree.Mend(tag.has_value() ? tag->last_inode : kRootInodeId);
   RETURN_IF_ERROR(tree.Write(to, &made));

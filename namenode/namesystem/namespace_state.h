@@ -11,6 +11,7 @@
 #include "common/protocol/datanode_info.h"
 #include "common/protocol/ids.h"
 #include "common/protocol/skipped_ids.h"
+#include "namenode/edits/feature_level.h"
 #include "namenode/namesystem/directory.h"
 #include "namenode/namesystem/lease_manager.h"
 #include "namenode/namesystem/retry_cache.h"
@@ -32,6 +33,7 @@ struct NamespaceState {
   BlockId last_block = kLastReservedBlockId;
   GenerationStamp last_generation_stamp = kLastReservedGenerationStamp;
   std::vector<SkippedIds> skipped;  // while replicas that bear them are held back
+  int32_t feature_level = kFirstFeatureLevel;
 };
 
 }  // namespace tusk::namenode

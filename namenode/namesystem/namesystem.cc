@@ -32,7 +32,6 @@ Namesystem::Namesystem(NamesystemOptions options, Dependencies dependencies)
       datanodes_(dependencies.datanodes),
       on_fatal_(std::move(dependencies.on_fatal)),
       disk_space_(std::move(dependencies.disk_space)),
-      imaged_(std::move(dependencies.imaged)),
       journal_(dependencies.journal),
       image_(std::move(dependencies.image)),
       state_({options_.lease_soft_limit, options_.lease_hard_limit, options_.lease_recovery_retry},
@@ -93,7 +92,8 @@ Status Namesystem::ApplyLogged(TxId txid, std::string_view payload, proto::edits
     return fits;
   }
   const std::string which = "edit " + std::to_string(txid.value());
-  if (!readable || fits.code() != Code::kDataLoss || ++left_out_ > kMaxLeftOut) {
+  if (!readable || fits.code() != Code::kDataLoss || state_.feature_level >= kCheckedEditsLevel ||
+      ++left_out_ > kMaxLeftOut) {
     return fits.WithContext(which);
   }
   LOG_WARN("{} is left out, as at every start until the next checkpoint: {}", which,

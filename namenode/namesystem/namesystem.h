@@ -66,9 +66,6 @@ class Namesystem {
     std::function<void(Status)> on_fatal;  // the log cannot be written: end the process
     // Of the disk that log and image are on. Without it nobody looks at the room there.
     std::function<StatusOr<DiskSpace>()> disk_space;
-    // Hears up to where the image holds the edits. Without it the journal is told that they may go,
-    // as there is no other image.
-    std::function<void(TxId)> imaged;
   };
 
   Namesystem(NamesystemOptions options, Dependencies dependencies);
@@ -84,7 +81,7 @@ class Namesystem {
 
   // ---- a log shared with other NameNodes (shared_log.cc); one of these at a time
 
-  // The image alone. The edits after it come by Follow.
+  // The image alone. The edits after it come by Follow. Whoever knows the other images purges the log.
   Status LoadImage();
   // Applies what another NameNode has logged, by the code that live operations use. `edits` go on
   // behind the last one applied and are durable. An error means that log and image do not belong
@@ -99,6 +96,12 @@ class Namesystem {
   // Our turn is over: changes are refused with kStandby, held calls answered so. `settled` runs when
   // all that was logged is durable; then another one's edits may follow.
   void EndTurn(std::function<void()> settled);
+  // Logs that edits of that level may follow, if it is higher than the log's and we may log.
+  void RaiseFeatureLevel(int32_t level) EXCLUDES(mu_);
+  int32_t feature_level() const EXCLUDES(mu_);
+  // The log is lost: writes all that was applied into the image, durable or not, as of edit `txid`
+  // and with ids skipped. Waits. Afterwards the process has to start again from that image.
+  Status SaveForNewLog(TxId txid) EXCLUDES(mu_);
   // Whether it is our turn to write the log. Always so for one that has it for itself.
   bool writing() const { return writing_.load(std::memory_order_acquire); }
   // The last edit that was applied.
@@ -118,9 +121,9 @@ class Namesystem {
   // What a DataNode's message means for the namespace. Called without any lock of the blocks'.
   void ApplyEffects(const BlockEffects& effects);
 
-  // The image as it is stored, for another NameNode: what follows behind the key `after`, or only
-  // how far it reaches. kUnavailable while a checkpoint is written.
-  StatusOr<ImagePage> ReadImagePage(const std::string& after, bool without_entries);
+  // The image as it is stored, for another NameNode: what follows behind the key `after`.
+  // kUnavailable while a checkpoint is written.
+  StatusOr<ImagePage> ReadImagePage(const std::string& after);
 
   NamesystemCounts Counts() const EXCLUDES(mu_);
   const NamesystemOptions& options() const { return options_; }
@@ -218,8 +221,14 @@ class Namesystem {
   // Only reads are answered: too few blocks are reported, the administrator said so, or the disk is
   // nearly full.
   bool InSafeMode() const { return LowOnRoom() || blocks_->InSafeMode(); }
-  // Whether the journal says it, or the last look at the disk.
-  bool LowOnRoom() const { return low_on_room_.load() || journal_->low_on_room(); }
+  bool InManualSafeMode() const { return blocks_->InManualSafeMode(); }
+  void EnterSafeMode();
+  int live_datanodes() const { return datanodes_->Counts().live; }
+  // Whether edits find no room, as the journal says or the last look at the disk. A shared log lies
+  // elsewhere: then our own disk only decides about checkpoints.
+  bool LowOnRoom() const {
+    return (low_on_room_.load() && !shares_log_) || journal_->low_on_room();
+  }
   // Writes a checkpoint that holds all that was changed before the call, whatever is changed
   // meanwhile, and hands the image to `take`: until that returns there is no other checkpoint. The
   // error says why there is none.
@@ -379,12 +388,12 @@ class Namesystem {
   DatanodeManager* const datanodes_;
   const std::function<void(Status)> on_fatal_;
   const std::function<StatusOr<DiskSpace>()> disk_space_;
-  const std::function<void(TxId)> imaged_;
 
   Journal* const journal_;
   const std::unique_ptr<Image> image_;
   std::unique_ptr<EditLog> edit_log_;           // constant after Load
   std::unique_ptr<Checkpointer> checkpointer_;  // constant after Load
+  bool shares_log_ = false;                     // constant after Load
 
   mutable SharedMutex mu_;
   NamespaceState state_ GUARDED_BY(mu_);
@@ -396,6 +405,7 @@ class Namesystem {
   HeldCalls held_;
   std::atomic<bool> freeing_{false};        // a round is posted or running
   std::atomic<bool> checkpointing_{false};  // likewise
+  std::atomic<bool> cut_waits_{false};      // a checkpoint is cut and waits for the log
   std::atomic<bool> low_on_room_{false};
   std::atomic<int64_t> room_bytes_{0};      // at the last look
   std::atomic<bool> must_skip_ids_{false};  // once there is room

@@ -4,6 +4,8 @@
 
 #include "common/base/check.h"
 #include "common/base/log.h"
+#include "namenode/edits/skip_ids.h"
+#include "namenode/namesystem/checkpointer.h"
 #include "namenode/namesystem/namesystem.h"
 #include "proto/tusk/edits.pb.h"
 
@@ -17,7 +19,9 @@ constexpr size_t kEditsAtOnce = 500;
 
 Status Namesystem::LoadImage() {
   WriterLock lock(mu_);
+  shares_log_ = true;
   ASSIGN_OR_RETURN(const ImageTag tag, ReadImage());
+  if (journal_->turns_last()) edit_log_->GatherBatches(timer_);
   image_->Accept();
   LOG_INFO("image loaded inodes={} blocks={} txid={}", state_.directory.size(),
            state_.directory.block_count(), tag.txid.value());
@@ -84,6 +88,38 @@ void Namesystem::EndTurn(std::function<void()> settled) {
   }
   held_.WakeAll(HeldCalls::Wake::kTurnEnded);
   WhenSynced(std::move(settled));
+}
+
+void Namesystem::RaiseFeatureLevel(int32_t level) {
+  if (level <= feature_level() || !MayLog()) return;
+  proto::edits::EditOp op;
+  op.set_raise_feature_level(level);
+  WriterLock lock(mu_);
+  IgnoreError(Log(&op), "the next active does it");
+}
+
+int32_t Namesystem::feature_level() const {
+  ReaderLock lock(mu_);
+  return state_.feature_level;
+}
+
+Status Namesystem::SaveForNewLog(TxId txid) {
+  // A checkpoint that waits for the lost log would wait for ever: this one takes its place.
+  const bool replaces = cut_waits_.exchange(false);
+  if (!replaces && checkpointing_.exchange(true)) {
+    return UnavailableError("a checkpoint is being written: try again in a moment");
+  }
+  const Block reported = blocks_->NewestReported();
+  {
+    WriterLock lock(mu_);
+    if (replaces) checkpointer_->GiveUp();
+    checkpointer_->Cut(txid);
+    checkpointer_->Skip(
+        IdsToSkip(state_.last_block, state_.last_generation_stamp, NowMs(), reported));
+  }
+  Status written;
+  WriteCheckpoint({[&written](const StatusOr<Image*>& image) { written = image.status(); }});
+  return written;
 }
 
 }  // namespace tusk::namenode

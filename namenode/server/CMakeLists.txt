@@ -1,10 +1,11 @@
 tusk_library(
   namenode_server SRCS bootstrap_standby.cc execute_again.cc nameservice.cc namenode_options.cc namenode_server.cc
-                       open_journal.cc recover_command.cc trash_emptier.cc vote_guard.cc
+                       open_journal.cc recover_command.cc replace_journal.cc trash_emptier.cc vote_guard.cc
   DEPS namenode_blocks namenode_edits namenode_ha namenode_journal_server namenode_namesystem namenode_link namenode_rpc
        namenode_web
        common_config common_grpc common_http common_io common_metrics common_net common_process common_rpc
        common_security)
 tusk_program(tusk-namenode SRCS namenode_main.cc DEPS namenode_server common_daemon)
+tusk_program(tusk-journalnode SRCS journalnode_main.cc DEPS namenode_server common_daemon)
 tusk_test(namenode_server_test SRCS ha_pair_test.cc namenode_server_test.cc nameservice_test.cc trash_emptier_test.cc DEPS namenode_server common_testing
           LABELS unit)

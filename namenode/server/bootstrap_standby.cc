@@ -1,5 +1,6 @@
 #include "namenode/server/bootstrap_standby.h"
 
+#include <map>
 #include <memory>
 #include <thread>
 #include <utility>
@@ -8,7 +9,7 @@
 #include "common/kv/leveldb_store.h"
 #include "namenode/edits/image_copy.h"
 #include "namenode/edits/storage_dir.h"
-#include "namenode/link/remote_image.h"
+#include "namenode/link/remote_namenode.h"
 
 namespace tusk::namenode {
 namespace {
@@ -17,22 +18,26 @@ constexpr int kTries = 100;  // while the other one writes a checkpoint, or has 
 constexpr Duration kPause = std::chrono::milliseconds(50);
 
 // `first`: what was read to learn the identity.
-Status CopyAll(RemoteImage* remote, RemoteImage::Part first, KvStore* store, TxId* txid) {
+Status CopyAll(RemoteNamenode* remote, RemoteNamenode::Part first, KvStore* store, TxId* txid) {
   ImageCopy copy(store);
   *txid = first.page.txid;
   RETURN_IF_ERROR(copy.Add(first.page));
   for (bool last = first.page.last; !last;) {
-    ASSIGN_OR_RETURN(const RemoteImage::Part part, remote->Read(copy.last_key()));
+    ASSIGN_OR_RETURN(const RemoteNamenode::Part part, remote->Read(copy.last_key()));
     RETURN_IF_ERROR(copy.Add(part.page));
     last = part.page.last;
   }
   return Status::Ok();
 }
 
-StatusOr<BootstrappedStandby> CopyFrom(RemoteImage* remote, const std::string& dir, Env* env) {
-  ASSIGN_OR_RETURN(RemoteImage::Part first, remote->Read(""));
+StatusOr<BootstrappedStandby> CopyFrom(RemoteNamenode* remote, const std::string& dir,
+                                       const std::string& cluster_id, Env* env) {
+  ASSIGN_OR_RETURN(RemoteNamenode::Part first, remote->Read(""));
   BootstrappedStandby made;
   ASSIGN_OR_RETURN(made.info, ParseVersion(first.version, "the other NameNode's answer"));
+  if (!cluster_id.empty() && made.info.cluster_id != cluster_id) {
+    return FailedPreconditionError("it belongs to cluster " + made.info.cluster_id);
+  }
   RETURN_IF_ERROR(
       StorageDir::Adopt(env, dir, made.info, [&](const std::string& image_dir) -> Status {
         ASSIGN_OR_RETURN(const std::unique_ptr<KvStore> store,
@@ -45,19 +50,25 @@ StatusOr<BootstrappedStandby> CopyFrom(RemoteImage* remote, const std::string& d
 }  // namespace
 
 StatusOr<BootstrappedStandby> BootstrapStandby(const NamenodeOptions& options, Env* env,
-                                               const Clock* clock, Executor* executor) {
+                                               const Clock* clock, Executor* executor,
+                                               const std::string& cluster_id) {
   if (!options.nameservice.is_shared()) {
     return FailedPreconditionError(
         "HA is not enabled for this namenode: dfs.ha.namenodes names no other to take the image "
         "from");
   }
   ASSIGN_OR_RETURN(const ClusterSecret secret, ClusterSecret::Load(options.cluster_secret_file));
-  std::string failures;
+  std::multimap<TxId, Nameservice::Namenode, std::greater<>> newest_first;
   for (const Nameservice::Namenode& other : options.nameservice.others) {
-    RemoteImage remote(other.link, secret, clock, executor);
+    const auto standing = RemoteNamenode(other.link, secret, clock, executor).AskAndWait();
+    newest_first.emplace(standing.ok() ? standing->imaged : TxId(-1), other);
+  }
+  std::string failures;
+  for (const auto& [imaged, other] : newest_first) {
+    RemoteNamenode remote(other.link, secret, clock, executor);
     StatusOr<BootstrappedStandby> made = UnavailableError("not asked");
     for (int tries = 0; tries < kTries; ++tries) {
-      made = CopyFrom(&remote, options.name_dir, env);
+      made = CopyFrom(&remote, options.name_dir, cluster_id, env);
       if (made.ok()) {
         made->from = other.id;
         return made;

@@ -4,6 +4,7 @@
 //
 // Without these it runs until SIGTERM. Exit 0: stopped, or done; 1: one line on stderr says why
 // not.
+#include <sys/prctl.h>
 #include <unistd.h>
 
 #include <cstdio>
@@ -133,9 +134,12 @@ Status CheckMayReplace(const Command& command, const Configuration& conf,
 }
 
 Status FetchImage(const NamenodeOptions& options) {
+  ASSIGN_OR_RETURN(auto storage, StorageDir::Open(Env::Posix(), options.name_dir));
+  const std::string cluster_id = storage->info().cluster_id;
+  storage.reset();  // its lock
   ThreadPool answers("nn-bootstrap", 1);
   ASSIGN_OR_RETURN(const BootstrappedStandby made,
-                   BootstrapStandby(options, Env::Posix(), Clock::Real(), &answers));
+                   BootstrapStandby(options, Env::Posix(), Clock::Real(), &answers, cluster_id));
   LOG_INFO("the image of another NameNode was taken from={} last_txid={}", made.from, made.txid);
   return Status::Ok();
 }
@@ -155,6 +159,7 @@ Status Bootstrap(const Command& command, const Configuration& conf,
 
 Status Format(const Command& command, const Configuration& conf, const NamenodeOptions& options) {
   RETURN_IF_ERROR(CheckMayReplace(command, conf, options));
+  RETURN_IF_ERROR(CheckJournalsAreEmpty(options));
   ASSIGN_OR_RETURN(const NamespaceInfo info,
                    StorageDir::Format(Env::Posix(), options.name_dir, command.cluster_id,
                                       options.rpc_bind.host, Clock::Real()->WallMillis()));
@@ -189,7 +194,8 @@ Status Run(const Configuration& conf, const std::vector<std::string>& words) {
   ASSIGN_OR_RETURN(const auto server, NamenodeServer::Start(options));
   LOG_INFO("NameNode is up rpc={}:{} http={} link={}", options.rpc_bind.host, server->rpc_port(),
            server->http_port(), server->link_port());
-  LOG_INFO("stopping signal={}", WaitForStopSignal());
+  const int signal = WaitForStopSignal();
+  LOG_INFO("stopping signal={}", signal);
   server->Stop();
   return Status::Ok();
 }
@@ -201,6 +207,8 @@ int main(int argc, char** argv) {
   if (tusk::namenode::VoteGuard::IsMeant(argc, argv)) {
     return tusk::namenode::VoteGuard::Run(argc, argv);
   }
+  // One that has executed itself again would be called "exe" in ps and pkill.
+  ::prctl(PR_SET_NAME, "tusk-namenode");
   return tusk::DaemonMain(argc, argv,
                           {"tusk-namenode", tusk::namenode::kUsage, &tusk::namenode::Run});
 }

@@ -27,11 +27,12 @@ struct NamenodeOptions {
   HostPort link_bind;
   std::string cluster_secret_file;
   GroupMappingOptions groups;
-  ProxyUsers proxy_users;        // hadoop.proxyuser.*
-  int slow_threads = 10;         // dfs.namenode.handler.count
-  int64_t max_frame_bytes = 0;   // ipc.maximum.data.length
-  NamesystemOptions namesystem;  // without what the storage directory says
-  BlockManagerOptions blocks;    // likewise
+  ProxyUsers proxy_users;           // hadoop.proxyuser.*
+  bool answers_carry_txid = false;  // dfs.namenode.state.context.enabled
+  int slow_threads = 10;            // dfs.namenode.handler.count
+  int64_t max_frame_bytes = 0;      // ipc.maximum.data.length
+  NamesystemOptions namesystem;     // without what the storage directory says
+  BlockManagerOptions blocks;       // likewise
   DatanodeManagerOptions datanodes;
   DatanodeLinkOptions link;  // likewise
   TrashEmptierOptions trash;

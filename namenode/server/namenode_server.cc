@@ -20,8 +20,8 @@
 #include "namenode/edits/storage_dir.h"
 #include "namenode/ha/answer_gate.h"
 #include "namenode/ha/ha_role.h"
-#include "namenode/ha/then.h"
-#include "namenode/link/remote_image.h"
+#include "namenode/ha/peer_watch.h"
+#include "namenode/link/remote_namenode.h"
 #include "namenode/rpc/client_namenode_service.h"
 #include "namenode/rpc/ha_service.h"
 #include "namenode/rpc/other_namenodes.h"
@@ -37,7 +37,6 @@ namespace {
 
 constexpr Duration kLinkStopLimit = std::chrono::milliseconds(200);
 constexpr Duration kLogStopLimit = std::chrono::seconds(1);
-constexpr Duration kCompareInterval = std::chrono::seconds(5);
 constexpr int kBackgroundThreads = 2;
 constexpr int kLinkThreads = 2;
 constexpr int kLookUpThreads = 4;  // names and racks of DataNodes, which may take long
@@ -103,7 +102,7 @@ class NamenodeServer::Parts final : public LogGate {
     SetDirectoryMode(options_.name_dir, options_.name_dir_mode);
     MakeCores();
     for (const Nameservice::Namenode& other : options_.nameservice.others) {
-      images_.push_back(std::make_unique<RemoteImage>(other.link, secret, clock_, &link_pool_));
+      remotes_.push_back(std::make_unique<RemoteNamenode>(other.link, secret, clock_, &link_pool_));
     }
     RETURN_IF_ERROR(Load(secret));
     RETURN_IF_ERROR(StartRpc());
@@ -113,8 +112,7 @@ class NamenodeServer::Parts final : public LogGate {
 
   void Stop() {
     if (std::exchange(stopped_, true)) return;
-    compare_.Cancel();
-    guard_.Stop();
+    if (peers_ != nullptr) peers_->Stop();
     if (rpc_ != nullptr) rpc_->Stop();
     if (role_ != nullptr) GiveUpLog();
     if (http_ != nullptr) http_->Stop();
@@ -132,7 +130,10 @@ class NamenodeServer::Parts final : public LogGate {
   int link_port() const { return link_server_->port(); }
 
  private:
-  void WhenSynced(std::function<void()> work) override { namesystem_->WhenSynced(std::move(work)); }
+  void WhenSynced(std::function<void()> work) override {
+    if (role_ != nullptr) return role_->WhenConfirmed(std::move(work));
+    namesystem_->WhenSynced(std::move(work));
+  }
 
   // So that another NameNode need not wait, and nothing here for a log that does not answer.
   void GiveUpLog() {
@@ -184,9 +185,7 @@ class NamenodeServer::Parts final : public LogGate {
             .journal = journal_.get(),
             .image = std::move(image),
             .on_fatal = FatalOr(shared ? BeginAgainAsStandby : EndProcess),
-            .disk_space = [this] { return Env::Posix()->Space(options_.name_dir); },
-            .imaged =
-                shared ? [this](TxId txid) { PurgeUpTo(txid); } : std::function<void(TxId)>()});
+            .disk_space = [this] { return Env::Posix()->Space(options_.name_dir); }});
     RETURN_IF_ERROR(
         (shared ? namesystem_->LoadImage() : namesystem_->Load()).WithContext(options_.name_dir));
     loaded_ms_ = clock_->WallMillis();
@@ -199,7 +198,7 @@ class NamenodeServer::Parts final : public LogGate {
     namesystem_->Start();
     if (shared) {
       role_->Start();
-      compare_ = timer_.Every(kCompareInterval, [this] { CompareDatanodes(); });
+      WatchPeers();
     } else {
       NoticeCopy();
     }
@@ -221,49 +220,28 @@ class NamenodeServer::Parts final : public LogGate {
     };
   }
 
-  // Edits may go once the images of two NameNodes hold them. A third one that lags behind takes its
-  // image from another.
-  void PurgeUpTo(TxId ours) {
-    if (images_.empty()) return journal_->PurgeUpTo(ours);
-    struct Question {
-      Mutex mu;
-      size_t open GUARDED_BY(mu) = 0;
-      TxId newest GUARDED_BY(mu);
-    };
-    const auto question = std::make_shared<Question>();
-    {
-      MutexLock lock(question->mu);
-      question->open = images_.size();
+  void WatchPeers() {
+    std::vector<PeerWatch::Ask> others;
+    for (const auto& other : remotes_) {
+      others.push_back([other = other.get()](auto done) { other->Ask(std::move(done)); });
     }
-    const auto take = [this, question, ours](const StatusOr<RemoteImage::Standing>& theirs) {
-      MutexLock lock(question->mu);
-      if (theirs.ok()) question->newest = std::max(question->newest, theirs->imaged);
-      if (--question->open > 0 || question->newest == TxId()) return;
-      journal_->PurgeUpTo(std::min(ours, question->newest));
-    };
-    for (const auto& image : images_) {
-      image->Ask(Then<StatusOr<RemoteImage::Standing>>(&link_pool_, guard_, take));
-    }
+    peers_ = std::make_unique<PeerWatch>(
+        PeerWatch::Dependencies{.cluster_id = storage_->info().cluster_id,
+                                .others = std::move(others),
+                                .role = role_.get(),
+                                .namesystem = namesystem_.get(),
+                                .journal = journal_.get(),
+                                .timer = &timer_,
+                                .executor = &role_pool_});
+    peers_->Start();
   }
 
-  // An active one that hears far fewer DataNodes than a standby does, twice in a row, has lost its
-  // network to them: the standby can do the work.
-  void CompareDatanodes() {
-    if (!role_->leads()) return;
-    for (const auto& image : images_) {
-      image->Ask(Then<StatusOr<RemoteImage::Standing>>(
-          &link_pool_, guard_, [this](const StatusOr<RemoteImage::Standing>& theirs) {
-            const int ours = datanodes_.Counts().live;
-            if (!theirs.ok() || theirs->live_datanodes < 2 * ours + 1) {
-              fewer_datanodes_ = 0;
-              return;
-            }
-            if (++fewer_datanodes_ < 2) return;
-            LOG_WARN("a standby hears {} DataNodes, we hear {}: it is to take over",
-                     theirs->live_datanodes, ours);
-            role_->BecomeStandby([](const Status&) {});
-          }));
-    }
+  Status BeginAgainAt(TxId txid) {
+    if (role_->leads()) return FailedPreconditionError("it is active, so its edit log works");
+    RETURN_IF_ERROR(namesystem_->SaveForNewLog(txid));
+    const Status why = AbortedError("the journals are built anew from our image");
+    FatalOr(BeginAgainAsStandby)(why);
+    return why;
   }
 
   void MakeRole() {
@@ -291,7 +269,8 @@ class NamenodeServer::Parts final : public LogGate {
         .on_failure = FatalOr(BeginAgainWithAnothersImage),
         .ask_others =
             [this](std::function<void(bool)> answer) { others_->AskActive(std::move(answer)); },
-        .is_ready = [this] { return !namesystem_->InSafeMode(); }});
+        .is_ready =
+            [this] { return !namesystem_->InSafeMode() || namesystem_->InManualSafeMode(); }});
   }
 
   // A copy is older than what DataNodes have, most likely. Where it is not, ids are skipped and
@@ -337,6 +316,8 @@ class NamenodeServer::Parts final : public LogGate {
       return options_.proxy_users.Authorize(user, host);
     };
     options.without_groups = {"renewLease", "getServerDefaults"};
+    if (options_.answers_carry_txid)
+      options.state_id = [this] { return namesystem_->last_txid().value(); };
     options.reply_gate = [this](std::function<void(Status)> release) {
       if (gate_ != nullptr) return gate_->Hold(std::move(release));
       namesystem_->WakeWhenSynced([release = std::move(release)] { release(Status::Ok()); });
@@ -362,7 +343,15 @@ class NamenodeServer::Parts final : public LogGate {
     RETURN_IF_ERROR(link_->RefreshHosts());
     GrpcServices services;
     link_->AddTo(&services);
-    AddImageService(namesystem_.get(), &datanodes_, FormatVersion(storage_->info()), &services);
+    if (peers_ != nullptr) {
+      AddNamenodeService(
+          {.version = FormatVersion(storage_->info()),
+           .standing = [this] { return peers_->Own(); },
+           .read_image =
+               [this](const std::string& after) { return namesystem_->ReadImagePage(after); },
+           .begin_again_at = [this](TxId txid) { return BeginAgainAt(txid); }},
+          &services);
+    }
     ASSIGN_OR_RETURN(
         link_server_,
         GrpcServer::Start({.host = options_.link_bind.host, .port = options_.link_bind.port},
@@ -396,8 +385,7 @@ class NamenodeServer::Parts final : public LogGate {
   const std::function<void(const Status&)> on_fatal_;  // null: the usual
   const Clock* const clock_ = Clock::Real();
   bool stopped_ = false;
-  std::atomic<bool> ending_{false};      // what goes wrong from here on is no matter
-  std::atomic<int> fewer_datanodes_{0};  // times in a row that a standby hears far more
+  std::atomic<bool> ending_{false};  // what goes wrong from here on is no matter
   int64_t started_ms_ = 0;
   int64_t loaded_ms_ = 0;
 
@@ -420,18 +408,17 @@ class NamenodeServer::Parts final : public LogGate {
   std::unique_ptr<VoteGuard> vote_guard_;
   std::unique_ptr<Journal> journal_;
   std::unique_ptr<Namesystem> namesystem_;
-  std::vector<std::unique_ptr<RemoteImage>> images_;  // of the others
+  std::vector<std::unique_ptr<RemoteNamenode>> remotes_;
   // Null where the NameNode has its log for itself.
   std::unique_ptr<AnswerGate> gate_;
   std::unique_ptr<OtherNamenodes> others_;
   std::unique_ptr<HaRole> role_;
+  std::unique_ptr<PeerWatch> peers_;
   std::unique_ptr<TrashEmptier> trash_;
   std::unique_ptr<RpcServer> rpc_;
   std::unique_ptr<GrpcServer> link_server_;
   std::unique_ptr<HttpServer> http_;
-  TimerHandle compare_;
   std::unique_ptr<NamenodeBeans> beans_;
-  WorkGuard guard_;
 };
 
 StatusOr<std::unique_ptr<NamenodeServer>> NamenodeServer::Start(const NamenodeOptions& options,

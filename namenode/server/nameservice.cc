@@ -44,6 +44,17 @@ StatusOr<Nameservice::Namenode> ReadNamenode(const Configuration& conf, const st
   return namenode;
 }
 
+StatusOr<std::vector<Nameservice::Namenode>> ReadNamenodes(const Configuration& conf,
+                                                           const std::string& name) {
+  ASSIGN_OR_RETURN(const auto ids, conf.GetRaw("dfs.ha.namenodes." + name));
+  std::vector<Nameservice::Namenode> namenodes;
+  for (const std::string& id : SplitList(ids.value_or(""))) {
+    ASSIGN_OR_RETURN(Nameservice::Namenode namenode, ReadNamenode(conf, name, id));
+    namenodes.push_back(std::move(namenode));
+  }
+  return namenodes;
+}
+
 // dfs.nameservices, else the one that fs.defaultFS names.
 StatusOr<std::vector<std::string>> Names(const Configuration& conf) {
   ASSIGN_OR_RETURN(std::vector<std::string> names, conf.Get(keys::kNameservices));
@@ -69,12 +80,7 @@ StatusOr<std::vector<Candidate>> Candidates(const Configuration& conf, const std
   ASSIGN_OR_RETURN(const std::vector<std::string> names, Names(conf));
   std::vector<Candidate> candidates;
   for (const std::string& name : names) {
-    ASSIGN_OR_RETURN(const auto ids, conf.GetRaw("dfs.ha.namenodes." + name));
-    std::vector<Nameservice::Namenode> namenodes;
-    for (const std::string& id : SplitList(ids.value_or(""))) {
-      ASSIGN_OR_RETURN(Nameservice::Namenode namenode, ReadNamenode(conf, name, id));
-      namenodes.push_back(std::move(namenode));
-    }
+    ASSIGN_OR_RETURN(const auto namenodes, ReadNamenodes(conf, name));
     for (size_t i = 0; i < namenodes.size(); ++i) {
       const bool ours = own_id.empty() ? IsHere(namenodes[i].rpc) : namenodes[i].id == own_id;
       if (ours) candidates.push_back({name, namenodes, i});
@@ -84,6 +90,19 @@ StatusOr<std::vector<Candidate>> Candidates(const Configuration& conf, const std
 }
 
 }  // namespace
+
+StatusOr<std::vector<Nameservice::Namenode>> NamenodesOfDefaultFs(const Configuration& conf) {
+  ASSIGN_OR_RETURN(const std::string default_fs, conf.Get(keys::kDefaultFs));
+  ASSIGN_OR_RETURN(const auto uri, ParseUri(default_fs));
+  ASSIGN_OR_RETURN(auto namenodes, ReadNamenodes(conf, uri.authority));
+  if (!namenodes.empty()) return namenodes;
+  ASSIGN_OR_RETURN(const HostPort rpc, ParseHostPort(uri.authority, kRpcPort));
+  ASSIGN_OR_RETURN(const auto configured, conf.GetRaw(keys::kNameNodeLinkAddress.name));
+  ASSIGN_OR_RETURN(HostPort link, ParseHostPort(configured.value_or(rpc.host), kLinkPort));
+  if (IsAnyHost(link.host)) link.host = rpc.host;
+  namenodes.push_back({.id = uri.authority, .rpc = rpc, .link = link});
+  return namenodes;
+}
 
 StatusOr<Nameservice> FindNameservice(Configuration* conf) {
   ASSIGN_OR_RETURN(const std::string own_id, conf->Get(keys::kHaNamenodeId));

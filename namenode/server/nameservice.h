@@ -34,4 +34,7 @@ struct Nameservice {
 // kInvalidArgument naming the key when it may be several, or one without an address.
 StatusOr<Nameservice> FindNameservice(Configuration* conf);
 
+// All NameNodes of the nameservice that fs.defaultFS names, or the one at its address.
+StatusOr<std::vector<Nameservice::Namenode>> NamenodesOfDefaultFs(const Configuration& conf);
+
 }  // namespace tusk::namenode

@@ -142,6 +142,13 @@ StatusOr<OpenedJournal> OpenJournal(const NamenodeOptions& options, const Storag
   return opened;
 }
 
+Status CheckJournalsAreEmpty(const NamenodeOptions& options) {
+  if (options.shared_edits.empty()) return Status::Ok();
+  ASSIGN_OR_RETURN(const QuorumAddress address, QuorumAddress::Parse(options.shared_edits));
+  ASSIGN_OR_RETURN(const ClusterSecret secret, ClusterSecret::Load(options.cluster_secret_file));
+  return QuorumConnection(address, secret).Survey("").CheckAllAreEmpty();
+}
+
 Status HandOverJournal(const NamenodeOptions& options) {
   if (options.shared_edits.empty()) {
     return InvalidArgumentError("dfs.namenode.shared.edits.dir names no JournalNodes");
@@ -163,7 +170,7 @@ Status HandOverJournal(const NamenodeOptions& options) {
         opened->Load([](ImageRecord, std::string_view, std::string_view) { return Status::Ok(); }));
     image = tag.txid;
   }
-  RETURN_IF_ERROR(QuorumClient::Form(address, storage->info().cluster_id, secret, clock));
+  RETURN_IF_ERROR(QuorumConnection(address, secret).Survey(storage->info().cluster_id).Form());
   RealTimer timer;
   QuorumClient quorum(address, storage->info().cluster_id, EmptyEdit(), secret, clock, &timer);
   ASSIGN_OR_RETURN(const int64_t edits, CopyEdits(*storage, image, &quorum));

@@ -12,6 +12,7 @@
 #include "common/base/clock.h"
 #include "common/grpc/cluster_secret.h"
 #include "common/grpc/transport.h"
+#include "namenode/journal/release_votes.h"
 #include "namenode/journal/server/quorum_client.h"
 
 namespace tusk::namenode {
@@ -19,6 +20,7 @@ namespace {
 
 constexpr std::string_view kWord = "--give-back-votes-of";
 constexpr int kArguments = 6;  // program, kWord, process, quorum, cluster, secret's file
+constexpr Duration kReleaseLimit = std::chrono::seconds(2);
 constexpr char kGoHome = 'x';
 
 // Whether the NameNode has died; else it has sent us home.
@@ -68,7 +70,8 @@ int VoteGuard::Run(int /*argc*/, char** argv) {
   const StatusOr<ClusterSecret> secret = ClusterSecret::Load(argv[5]);
   if (!address.ok() || !secret.ok() || !WaitForDeath()) return 0;
   const GrpcLife grpc;
-  QuorumClient::ReleaseVotesOf(process, *address, argv[4], *secret, Clock::Real());
+  const QuorumConnection quorum(*address, *secret);
+  ReleaseVotesOf(process, argv[4], quorum.journals(), kReleaseLimit);
   return 0;
 }
 

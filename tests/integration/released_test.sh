@@ -23,6 +23,12 @@ for archive in "$released"/format*.tar.zst; do
   expect_equal "$(tusk dfs -stat '%b' /kept/empty)" 0 "an empty file"
   seq 5 | tusk dfs -put - /kept/new
   expect_equal "$(tusk dfs -cat /kept/new)" "$(seq 5)" "a new file beside the old ones"
+  # It becomes a pair, and the new NameNode has it all.
+  listing=$(tusk dfs -ls -R /kept)
+  tusk cluster start --dir "$cluster" --ha >/dev/null
+  kill_hard "$(pid_of namenode-nn1)"
+  expect_equal "$(tusk dfs -ls -R /kept)" "$listing" "the names at the second NameNode"
+  expect_equal "$(tusk dfs -cat /kept/blocks | cksum)" "$(seq 200000 | cksum)" "a file of two blocks there"
   tusk cluster stop --dir "$cluster" >/dev/null
   unset HADOOP_CONF_DIR
   rm -r "$scratch/kept"

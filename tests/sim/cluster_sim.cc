@@ -1,15 +1,12 @@
 #include "tests/sim/cluster_sim.h"
 
 #include <algorithm>
-#include <cstdio>
 #include <map>
 #include <memory>
-#include <set>
 #include <utility>
 
 #include "common/io/checksum.h"
 #include "tests/sim/sim_client.h"
-#include "tests/sim/sim_journal.h"
 
 namespace tusk::sim {
 namespace {
@@ -17,27 +14,28 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-constexpr int kJournals = 3;
 constexpr int kNamenodes = 2;
 constexpr int kDatanodes = 4;
 constexpr int kClients = 3;
 constexpr int kFirstDatanode = kJournals + kNamenodes;
 constexpr int kFirstClient = kFirstDatanode + kDatanodes;
 constexpr int kNodes = kFirstClient + kClients;
-constexpr Duration kLease = seconds(1);
 constexpr size_t kReplication = 2;
-constexpr int64_t kNever = int64_t{1} << 60;
+// What every seed has at least.
+constexpr int kFaults = 20;
+constexpr int kChangesOfRole = 3;
+constexpr TxId kEdits{1000};
+// A NameNode that has handed over, or lacks reports, waits ten seconds for the other.
+constexpr Duration kLongestStop = seconds(10) + 6 * kLease;
 
-class ClusterRun {
+class ClusterRun final : public SimRun {
  public:
-  ClusterRun(uint64_t seed, bool tell) : world_(seed), tell_(tell) {
+  ClusterRun(uint64_t seed, bool tell) : SimRun(seed, kNodes, tell) {
     const auto violated = [this](const std::string& what) { Violated(what); };
-    FormJournals(&world_, kJournals, kLease, &journals_);
-    const auto connect = [this](int from) { return ConnectToAll(&world_, from, journals_); };
     std::vector<SimNamenode*> pair;
     for (int i = kJournals; i < kFirstDatanode; ++i) {
-      namenodes_.push_back(
-          std::make_unique<SimNamenode>(&world_, i, world_.ClockRate(), connect, violated));
+      namenodes_.push_back(std::make_unique<SimNamenode>(
+          this, i, world_.ClockRate(), std::bind_front(&ClusterRun::OrdersDeletion, this)));
       pair.push_back(namenodes_.back().get());
     }
     pair[0]->SetOther(pair[1]);
@@ -61,64 +59,70 @@ class ClusterRun {
     }
   }
 
-  ~ClusterRun() {
-    for (const auto& namenode : namenodes_) namenode->Kill();  // it tells the others
-  }
-
   RunResult Run() {
     for (const auto& datanode : datanodes_) datanode->Start();
     for (const auto& namenode : namenodes_) namenode->Start();
     for (const auto& client : clients_) client->Start();
     Go(seconds(3));
-    for (int faults = 0; faults < 32 && result_.violations.empty(); ++faults) {
-      Fault();
-      Go(world_.Between(milliseconds(50), milliseconds(1500)));
+    while (sound() && (changes_ < kChangesOfRole || witness_.acknowledged() < kEdits)) {
+      for (int faults = 0; faults < kFaults && sound(); ++faults) {
+        Fault();
+        Go(world_.Between(milliseconds(50), milliseconds(1500)));
+        ExpectImagesCoverWhatIsPurged();
+      }
+      StartAll();
+      ExpectProgressWithoutOne(kLongestStop);
     }
-    if (result_.violations.empty()) ExpectAllWell();
+    if (sound()) ExpectAllWell();
     for (const auto& client : clients_) result_.counts["calls answered"] += client->answers();
-    for (const auto& journal : journals_) {
-      if (!journal->trouble().empty()) Violated("a journal cannot start: " + journal->trouble());
-    }
-    return std::move(result_);
+    for (const auto& namenode : namenodes_)
+      namenode->Kill();  // while those that it tells are there
+    return result_;
   }
 
  private:
-  SimNamenode& AnyNamenode() { return *namenodes_[world_.random().Below(kNamenodes)]; }
+  // Mostly the one that was active last.
+  SimNamenode& AnyNamenode() {
+    return *namenodes_[world_.random().OneIn(3) ? 1 - active_ : active_];
+  }
   SimDatanode& AnyDatanode() { return *datanodes_[world_.random().Below(kDatanodes)]; }
-  SimJournal& AnyJournal() { return *journals_[world_.random().Below(kJournals)]; }
 
-  void Violated(const std::string& what) {
-    if (tell_) Tell("VIOLATED: " + what);
-    result_.violations.push_back(what);
-  }
-  void Tell(const std::string& what) const {
-    std::printf("%8.3f %s\n", ToSeconds(world_.now().time_since_epoch()) - 3600, what.c_str());
-  }
-  void Count(const std::string& what) {
-    ++result_.counts[what];
-    if (tell_) Tell(what);
+  void CheckInvariants() override {
+    int answering = 0;
+    for (int i = 0; i < kNamenodes; ++i) {
+      if (!namenodes_[i]->MayAnswer()) continue;
+      witness_.Leads(namenodes_[i]->name());
+      if (++answering > 1) Violated("two NameNodes may answer");
+      if (std::exchange(active_, i) == i || witness_.acknowledged() == TxId(0)) continue;
+      ++changes_;
+      Count("+ changes of role");
+    }
   }
 
-  void Go(Duration duration) {
-    world_.RunFor(duration, [this] {
-      int answering = 0;
-      int active = -1;
-      for (const auto& namenode : namenodes_) {
-        if (!namenode->MayAnswer()) continue;
-        ++answering;
-        active = namenode->node();
+  void ExpectImagesCoverWhatIsPurged() {
+    const TxId imaged = std::min(namenodes_[0]->imaged(), namenodes_[1]->imaged());
+    for (const auto& journal : journals_) {
+      if (journal->up() && journal->journal().log().first().value() > imaged.value() + 1) {
+        Violated("edits are purged that an image lacks");
       }
-      if (answering > 1 && !two_answer_) Violated("two NameNodes may answer");
-      two_answer_ = answering > 1;
-      if (active >= 0 && active != active_) {
-        if (active_ >= 0) Count("+ changes of role");
-        active_ = active;
-      }
+    }
+  }
+
+  // Those that stay have to lie where no order of an earlier active can reach them.
+  void OrdersDeletion(const std::string& uuid, const Block& block, uint64_t epoch) {
+    Tell(uuid + " is ordered to delete " + BlockName(block) + " in epoch " + std::to_string(epoch));
+    if (!living_.contains(block.id) || epoch <= 1) return;
+    const bool one_is_safe = std::ranges::any_of(datanodes_, [&](const auto& other) {
+      return other->uuid() != uuid && other->epoch() >= epoch &&
+             other->replicas().contains(block.id);
     });
+    if (!one_is_safe)
+      Violated(uuid + " is to delete " + BlockName(block) + ", and no other replica is safe");
   }
 
   // Whether enough good ones of a living file are left elsewhere.
   void Deleting(const SimDatanode& datanode, const Block& block) {
+    Tell(datanode.uuid() + " deletes " + BlockName(block));
     const auto living = living_.find(block.id);
     if (living == living_.end() || living->second != block) return;
     Count("+ replicas too many deleted");
@@ -136,10 +140,9 @@ class ClusterRun {
 
   void Fault() {
     const Duration time = world_.Between(milliseconds(100), seconds(6));
-    switch (world_.random().Below(13)) {
+    switch (world_.random().Below(16)) {
       case 0:
       case 1:
-      case 12:
         Count("NameNodes killed");
         return AnyNamenode().RestartAfter(time / 2);
       case 2:
@@ -155,29 +158,19 @@ class ClusterRun {
         datanode->Kill();
         return world_.After(-1, 2 * time, [datanode] { datanode->Start(); });
       }
-      case 6: {
-        Count("journals killed");
-        SimJournal* const journal = &AnyJournal();
-        journal->LosePower();
-        return world_.After(-1, time, [journal] { journal->Start(); });
-      }
+      case 6:
+        Count("NameNodes with a full disk");
+        return AnyNamenode().FillDisk(time);
       case 7:
         Count("DataNodes frozen");
         return world_.Freeze(AnyDatanode().node(), time);
-      case 8:
-        Count("links cut in one direction");
-        return world_.Cut(static_cast<int>(world_.random().Below(kNodes)),
-                          static_cast<int>(world_.random().Below(kNodes)), time);
       case 9: {
-        Count("machines cut off");
-        const int node = static_cast<int>(world_.random().Below(kNodes));
-        for (int other = 0; other < kNodes; ++other) {
-          world_.Cut(node, other, time);
-          world_.Cut(other, node, time);
-        }
-        return;
+        Count("orders that arrive after their turn");
+        SimNamenode* const namenode = &AnyNamenode();
+        namenode->DelayOrders(time);
+        return world_.After(-1, time / 3, [namenode] { namenode->GiveUp(); });
       }
-      case 10: {
+      case 8: {
         Count("NameNodes cut off from the journals");
         const int node = AnyNamenode().node();
         const bool outwards = world_.random().OneIn(2);
@@ -187,28 +180,27 @@ class ClusterRun {
         return;
       }
       default:
-        Count("bad networks");
-        world_.noise = {.lost = 0.05, .doubled = 0.1, .slow = 0.2};
-        return world_.After(-1, time, [this] { world_.noise = world_.usual_noise; });
+        return world_.random().OneIn(2) ? FaultOfJournal(time) : FaultOfNetwork(time);
     }
+  }
+
+  void StartAll() {
+    Heal();
+    for (const auto& namenode : namenodes_) namenode->Start();
+    for (const auto& datanode : datanodes_) datanode->Start();
   }
 
   void ExpectAllWell() {
     world_.usual_noise = {.lost = 0, .doubled = 0, .slow = 0};
-    world_.HealAll();
-    for (const auto& journal : journals_) {
-      journal->disk()->FailAfterWrites(kNever);
-      journal->Start();
-    }
-    for (const auto& namenode : namenodes_) namenode->Start();
-    for (const auto& datanode : datanodes_) datanode->Start();
-    Go(seconds(10));
+    StartAll();
+    Go(seconds(2));
     for (const auto& client : clients_) client->Stop();
     Go(seconds(20));
     for (const auto& client : clients_) {
       if (!client->idle()) Violated("a client still waits, though all is well");
     }
-    if (!result_.violations.empty()) return;
+    ExpectJournalsWhole(witness_.acknowledged());
+    if (!sound()) return;
     const std::string names = Dump(*namenodes_[0]);
     if (names != Dump(*namenodes_[1])) Violated("the two NameNodes do not know the same files");
     result_.fingerprint = Crc32c(names);
@@ -242,13 +234,9 @@ class ClusterRun {
     }
   }
 
-  World world_;
-  const bool tell_;
-  RunResult result_;
-  bool two_answer_ = false;
-  int active_ = -1;
+  int active_ = 0;
+  int changes_ = 0;
   std::map<BlockId, Block> living_;  // of closed files that nobody has asked to delete
-  SimJournals journals_;
   std::vector<std::unique_ptr<SimNamenode>> namenodes_;
   std::vector<std::unique_ptr<SimDatanode>> datanodes_;
   std::map<std::string, SimDatanode*> by_uuid_;

@@ -4,11 +4,11 @@
 
 #include <cstdint>
 
-#include "tests/sim/quorum_sim.h"
+#include "tests/sim/sim_run.h"
 
 namespace tusk::sim {
 
-// `tell`: prints each fault. The result's longest stop is not measured.
+// `tell`: prints each fault.
 RunResult RunClusterSeed(uint64_t seed, bool tell = false);
 
 }  // namespace tusk::sim

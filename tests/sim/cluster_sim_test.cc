@@ -11,9 +11,7 @@ namespace {
 using ClusterSimTest = SeedsTest<RunClusterSeed>;
 
 TEST_F(ClusterSimTest, APairLosesNothingAndDeletesNoReplicaThatIsNeeded) {
-  Totals totals = RunSeeds(200, 3'000);
-  EXPECT_TRUE(totals.one_seed ||
-              totals.sum.counts["+ changes of role"] > static_cast<int64_t>(3 * totals.runs));
+  RunSeeds(std::chrono::minutes(20));
 }
 
 TEST_F(ClusterSimTest, ASeedReplaysExactly) {

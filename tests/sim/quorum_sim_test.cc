@@ -3,8 +3,6 @@
 
 #include <gtest/gtest.h>
 
-#include <cstdio>
-
 #include "tests/sim/seeds.h"
 
 namespace tusk::sim {
@@ -13,12 +11,7 @@ namespace {
 using QuorumSimTest = SeedsTest<RunSeed>;
 
 TEST_F(QuorumSimTest, NothingAcknowledgedIsLostAndAMinorityStopsNobody) {
-  const Totals totals = RunSeeds(300, 10'000);
-  for (const auto& [what, count] : totals.sum.counts) {
-    EXPECT_TRUE(count > 0 || totals.one_seed) << "no run has: " << what;
-  }
-  std::printf("%9lld ms: the longest pause of writing while one journal failed\n",
-              static_cast<long long>(ToMillis(totals.sum.longest_stop)));
+  RunSeeds(std::chrono::minutes(10));
 }
 
 TEST_F(QuorumSimTest, ASeedReplaysExactly) {

@@ -11,8 +11,9 @@
 #include <string>
 
 #include "common/fault/fault_point.h"
+#include "common/testing/slowdown.h"
 #include "common/testing/test_seed.h"
-#include "tests/sim/quorum_sim.h"
+#include "tests/sim/sim_run.h"
 
 namespace tusk::sim {
 
@@ -20,44 +21,38 @@ namespace tusk::sim {
 template <RunResult (*kRun)(uint64_t seed, bool tell)>
 class SeedsTest : public testing::Test {
  protected:
-  struct Totals {
-    uint64_t runs = 0;
-    bool one_seed = false;  // too few to expect that everything happened
-    RunResult sum;          // its counts and its longest stop
-  };
-
   static void SetUpTestSuite() {
     if (std::getenv("TUSK_SIM_SEED") == nullptr) spdlog::set_level(spdlog::level::off);
   }
 
-  // Runs the first `usual` seeds; with TUSK_DEEP `deep` fresh ones; with TUSK_SIM_SEED that one
-  // alone, which tells its story. Each violation is a failure; after five it stops.
-  static Totals RunSeeds(uint64_t usual, uint64_t deep) {
-    Totals totals{.runs = usual};
-    uint64_t first = 1;
+  // Runs the first 500 seeds; with TUSK_DEEP fresh ones for `deep`; with TUSK_SIM_SEED that one alone,
+  // which tells its story. Each violation is a failure, and so is a path that no seed has taken.
+  static void RunSeeds(Duration deep) {
     if (const char* const only = std::getenv("TUSK_SIM_SEED"); only != nullptr) {
-      first = std::strtoull(only, nullptr, 10);
-      totals.runs = 1;
-      totals.one_seed = true;
-    } else if (std::getenv("TUSK_DEEP") != nullptr) {
-      first = TestSeed();
-      totals.runs = deep;
+      EXPECT_TRUE(kRun(std::strtoull(only, nullptr, 10), true).violations.empty());
+      return;
     }
+    const bool fresh = std::getenv("TUSK_DEEP") != nullptr && Slowdown() == 1;
+    const TimePoint end = Clock::Real()->Now() + deep;
+    RunResult sum;
     int failed = 0;
-    for (uint64_t seed = first; seed < first + totals.runs && failed < 5; ++seed) {
-      const RunResult result = kRun(seed, totals.one_seed);
+    for (uint64_t seed = fresh ? TestSeed() : 1; failed < 5; ++seed) {
+      if (fresh ? Clock::Real()->Now() > end : seed > 500u / Slowdown()) break;
+      const RunResult result = kRun(seed, false);
       if (!result.violations.empty()) {
         ++failed;
         ADD_FAILURE() << "TUSK_SIM_SEED=" << seed << ": " << result.violations.front();
       }
-      for (const auto& [what, count] : result.counts) totals.sum.counts[what] += count;
-      totals.sum.longest_stop = std::max(totals.sum.longest_stop, result.longest_stop);
+      ++sum.counts["seeds"];
+      for (const auto& [what, count] : result.counts) sum.counts[what] += count;
+      sum.longest_stop = std::max(sum.longest_stop, result.longest_stop);
     }
-    std::printf("%9llu runs\n", static_cast<unsigned long long>(totals.runs));
-    for (const auto& [what, count] : totals.sum.counts) {
+    for (const auto& [what, count] : sum.counts) {
       std::printf("%9lld %s\n", static_cast<long long>(count), what.c_str());
+      EXPECT_GT(count, 0) << what;
     }
-    return totals;
+    std::printf("%9lld ms: the longest pause of writing while one journal failed\n",
+                static_cast<long long>(ToMillis(sum.longest_stop)));
   }
 
   // The first violation that a planted bug causes within 2,000 seeds, or nothing.

@@ -53,7 +53,8 @@ void SimClient::Try(const SimCall& call, const Done& done) {
       world_->Send(namenode->node(), node_, [this, attempt, call, done, answer] {
         if (attempt != attempt_) return;
         const Reason reason = answer.status.reason();
-        if (reason == Reason::kStandby || reason == Reason::kSafeMode) {
+        if (reason == Reason::kStandby || reason == Reason::kSafeMode ||
+            reason == Reason::kRetriable) {
           return GoOnElsewhere(call, done);
         }
         ++attempt_;
@@ -101,6 +102,8 @@ void SimClient::Next() {
         return Rename();
       case 5:
         return tree_.size() > 1 ? Delete(AnyPath()) : Look();
+      case 6:
+        return world_->random().OneIn(4) ? ChangeReplication() : Look();
       default:
         return Look();
     }
@@ -204,6 +207,23 @@ void SimClient::WriteFile() {
         tree_[path] = {};
         AddBlock(path);
       }));
+}
+
+// Up and down again, so that there is a replica too many.
+void SimClient::ChangeReplication() {
+  if (tree_.size() < 2) return Look();
+  const auto set = [this, path = AnyPath()](int32_t replication,
+                                            const std::function<void()>& next) {
+    Ask(
+        "setrep",
+        [path, replication](const Caller& caller, Namesystem* ns,
+                            const std::function<void(SimAnswer)>& done) {
+          done({.status = ns->SetReplication(caller, path, replication).status()});
+        },
+        Expect("setrep " + path,
+               [this, next](const SimAnswer&) { world_->After(node_, milliseconds(50), next); }));
+  };
+  set(3, [this, set] { set(2, [this] { Next(); }); });
 }
 
 void SimClient::AddBlock(const std::string& path) {

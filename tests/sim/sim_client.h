@@ -55,6 +55,7 @@ class SimClient {
   void WriteBlock(const std::string& path, const LocatedBlock& located);
   void Complete(const std::string& path, const ExtendedBlock& block);
   void Rename();
+  void ChangeReplication();
   void Delete(const std::string& path);
   void Look();
   std::string NewPath() { return home_ + "/" + std::to_string(++names_); }

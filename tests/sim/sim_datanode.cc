@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/log.h"
 #include "common/fault/planted_bug.h"
 #include "tests/sim/sim_namenode.h"
 
@@ -34,6 +35,7 @@ void SimDatanode::Start() {
   if (up_) return;
   up_ = true;
   ++incarnation_;
+  LOG_INFO("{} starts", uuid_);
   epoch_taken_ = false;
   orders_ = std::make_shared<bool>(true);
   events_.clear();
@@ -146,6 +148,7 @@ void SimDatanode::ReportAll(Session* session, bool instead_of_events) {
 bool SimDatanode::Store(const Block& block) {
   if (!up_) return false;
   replicas_[block.id] = block;
+  LOG_INFO("{} stores {}", uuid_, BlockName(block));
   AddEvent({.type = ReplicaEventType::kReceived, .block = block});
   return true;
 }

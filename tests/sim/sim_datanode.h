@@ -26,6 +26,7 @@ class SimDatanode {
   int node() const { return node_; }
   const std::string& uuid() const { return uuid_; }
   uint64_t incarnation() const { return incarnation_; }
+  uint64_t epoch() const { return epoch_; }
   bool up() const { return up_; }
   // On its disk, whether it runs or not.
   const std::map<BlockId, Block>& replicas() const { return replicas_; }

@@ -53,43 +53,22 @@ class SimPeer final : public namenode::JournalPeer {
   const std::string name_;
 };
 
-std::unique_ptr<namenode::JournalPeer> ConnectTo(World* world, int from, int to,
-                                                 const SimJournals& journals) {
-  return std::make_unique<SimPeer>(world, from, to, journals[static_cast<size_t>(to)].get());
-}
-
 }  // namespace
 
-void FormJournals(World* world, int count, Duration lease, SimJournals* journals) {
-  for (int i = 0; i < count; ++i) {
-    const auto dial = [world, i, journals](const std::string& name) {
-      return std::shared_ptr<namenode::JournalPeer>(
-          ConnectTo(world, i, name.back() - '0', *journals));
-    };
-    journals->push_back(std::make_unique<SimJournal>(world, i, world->ClockRate(), lease, dial));
-    const std::string member = journals->back()->journal().record().member;
-    journals->back()->Handle(
-        {.kind = JournalRequest::Kind::kForm, .cluster_id = "CID-sim", .member = member});
-  }
-}
-
-std::vector<std::unique_ptr<namenode::JournalPeer>> ConnectToAll(World* world, int from,
-                                                                 const SimJournals& journals) {
-  std::vector<std::unique_ptr<namenode::JournalPeer>> peers;
-  for (size_t to = 0; to < journals.size(); ++to) {
-    peers.push_back(ConnectTo(world, from, static_cast<int>(to), journals));
-  }
-  return peers;
+std::unique_ptr<namenode::JournalPeer> ConnectTo(World* world, int from, int to,
+                                                 SimJournal* journal) {
+  return std::make_unique<SimPeer>(world, from, to, journal);
 }
 
 SimJournal::SimJournal(World* world, int node, double rate, Duration lease,
-                       namenode::CatchUp::Dial dial)
+                       namenode::CatchUp::Dial dial, Witness* witness)
     : world_(world),
       node_(node),
       lease_(lease),
       clock_(world, rate),
       executor_(world, node),
-      dial_(std::move(dial)) {
+      dial_(std::move(dial)),
+      witness_(witness) {
   LoseDisk();
 }
 
@@ -137,21 +116,36 @@ void SimJournal::Kill() {
 
 void SimJournal::LoseDisk() {
   End();
-  disk_ = std::make_unique<FaultEnv>();
+  old_disk_ = std::exchange(disk_, std::make_unique<FaultEnv>());
   ++disks_;
-  admitted_ = false;
+  admitted_ = replaced_ = false;
   Start();
+}
+
+bool SimJournal::GetOldDiskBack() {
+  if (old_disk_ == nullptr || !admitted()) return false;
+  End();
+  disk_ = std::move(old_disk_);
+  ++disks_;
+  replaced_ = true;
+  Start();
+  return true;
 }
 
 std::optional<JournalAnswer> SimJournal::Handle(const JournalRequest& request) {
   if (!up()) return std::nullopt;
   JournalAnswer answer = journal_->Handle(request);
   if (disk_->failed()) {
+    witness_->Unanswered(answer.state.member, request);
     LosePower();
     return std::nullopt;
   }
   admitted_ = journal_->record().admitted;
-  if (!request.catch_up.empty()) catch_up_->Start(request.catch_up, request.cluster_id);
+  replaced_ = replaced_ && admitted_;
+  witness_->Answered(node_, std::chrono::duration_cast<Duration>(lease_ / clock_.rate()), *journal_,
+                     request, answer);
+  if (answer.verdict == namenode::JournalVerdict::kOk && !request.catch_up.empty())
+    catch_up_->Start(request.catch_up, request.cluster_id);
   return answer;
 }
 

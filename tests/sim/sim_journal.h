@@ -9,13 +9,15 @@
 #include "common/testing/fault_env.h"
 #include "namenode/journal/catch_up.h"
 #include "namenode/journal/journal_node.h"
+#include "tests/sim/witness.h"
 #include "tests/sim/world.h"
 
 namespace tusk::sim {
 
 class SimJournal {
  public:
-  SimJournal(World* world, int node, double rate, Duration lease, namenode::CatchUp::Dial dial);
+  SimJournal(World* world, int node, double rate, Duration lease, namenode::CatchUp::Dial dial,
+             Witness* witness);
 
   // Opens what the disk holds. What stops it is no fault of the disk's: see trouble().
   void Start();
@@ -25,11 +27,13 @@ class SimJournal {
   void Kill();
   // It comes back with an empty disk.
   void LoseDisk();
+  // The disk that it had lost is back in the place of its successor. False when there is none.
+  bool GetOldDiskBack();
 
   bool up() const { return journal_ != nullptr; }
   const namenode::JournalNode& journal() const { return *journal_; }
   // Whether it counts, also while it is down.
-  bool admitted() const { return admitted_; }
+  bool admitted() const { return admitted_ && !replaced_; }
   FaultEnv* disk() { return disk_.get(); }
   const std::string& trouble() const { return trouble_; }
   int64_t cuts() const { return cuts_ + (up() ? journal_->log().cuts() : 0); }
@@ -47,8 +51,11 @@ class SimJournal {
   const DriftingClock clock_;
   SimExecutor executor_;
   const namenode::CatchUp::Dial dial_;
+  Witness* const witness_;
 
   std::unique_ptr<FaultEnv> disk_;
+  std::unique_ptr<FaultEnv> old_disk_;
+  bool replaced_ = false;  // another has taken the place of this disk, which does not know it yet
   std::unique_ptr<namenode::JournalNode> journal_;
   std::unique_ptr<namenode::CatchUp> catch_up_;
   int disks_ = 0;
@@ -57,14 +64,8 @@ class SimJournal {
   std::string trouble_;
 };
 
-// The journals of one cluster; each one's place is the number of its machine.
-using SimJournals = std::vector<std::unique_ptr<SimJournal>>;
-
-// Fills the empty `journals`, which must stay where it is: they find each other through it.
-void FormJournals(World* world, int count, Duration lease, SimJournals* journals);
-
-// Calls all of them over the network, from the machine `from`.
-std::vector<std::unique_ptr<namenode::JournalPeer>> ConnectToAll(World* world, int from,
-                                                                 const SimJournals& journals);
+// Calls the journal of machine `to` over the network, from the machine `from`.
+std::unique_ptr<namenode::JournalPeer> ConnectTo(World* world, int from, int to,
+                                                 SimJournal* journal);
 
 }  // namespace tusk::sim

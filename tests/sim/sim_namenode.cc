@@ -48,18 +48,18 @@ struct SimNamenode::Life {
   std::unique_ptr<namenode::Namesystem> namesystem;
   std::unique_ptr<namenode::AnswerGate> gate;
   std::unique_ptr<HaRole> role;
+  std::unique_ptr<namenode::PeerWatch> peers;
   std::unique_ptr<namenode::HeartbeatMonitor> monitor;
 };
 
-SimNamenode::SimNamenode(World* world, int node, double rate, Connect connect,
-                         std::function<void(const std::string&)> violated)
-    : world_(world),
+SimNamenode::SimNamenode(SimRun* run, int node, double rate, OrdersDeletion orders_deletion)
+    : run_(run),
+      world_(run->world()),
       node_(node),
       name_("nn" + std::to_string(node)),
-      connect_(std::move(connect)),
-      violated_(std::move(violated)),
-      clock_(world, rate),
-      timer_(world, node, rate) {}
+      orders_deletion_(std::move(orders_deletion)),
+      clock_(world_, rate),
+      timer_(world_, node, rate) {}
 
 SimNamenode::~SimNamenode() {
   Kill();
@@ -73,17 +73,12 @@ void SimNamenode::Start() {
   life_ = std::make_unique<Life>(world_, node_);
   Life& life = *life_;
   const auto random = [this] { return Random(world_->random().Next()); };
-  life.journal = std::make_unique<namenode::QuorumJournal>(
-      namenode::QuorumJournalOptions{.cluster_id = "CID-sim",
-                                     .process = name_ + "-" + std::to_string(lives_),
-                                     .first_record = namenode::EmptyEdit(),
-                                     .patience = seconds(5),
-                                     .round = milliseconds(400),
-                                     .heartbeat = milliseconds(125),
-                                     .tick = milliseconds(50),
-                                     .window_bytes = 16 << 10,
-                                     .message_bytes = 4 << 10},
-      connect_(node_), &clock_, &timer_, random());
+  life.journal = run_->Connect(node_,
+                               {.process = name_ + "-" + std::to_string(lives_),
+                                .first_record = namenode::EmptyEdit(),
+                                .window_bytes = 16 << 10,
+                                .message_bytes = 4 << 10},
+                               &clock_, &timer_);
   life.datanodes = std::make_unique<namenode::DatanodeManager>(
       namenode::DatanodeManagerOptions{.heartbeat_interval = milliseconds(300),
                                        .stale_interval = seconds(1),
@@ -100,10 +95,10 @@ void SimNamenode::Start() {
                                     .pipeline_timeout = seconds(4),
                                     .recovery_timeout = seconds(3)},
       life.datanodes.get(), &clock_, &timer_, &life.executor, this, this, apply);
-  const auto ends = [this, number = lives_](const Status& why, bool with_others_image) {
+  const auto ends = [this, number = lives_](const Status&) {
     world_->After(node_, Duration(0), [=, this] {
       if (number != lives_ || !up()) return;
-      if (with_others_image && why.code() == Code::kDataLoss) TakeImageOfOther();
+      run_->Count("+ NameNodes that began again as standbys");
       RestartAfter(milliseconds(100));
     });
   };
@@ -113,6 +108,7 @@ void SimNamenode::Start() {
   options.fs_owner = "hdfs";
   options.min_block_size = 1;
   options.checkpoint_period = seconds(4);
+  options.resource_check_interval = seconds(1);
   options.hold_limit = seconds(1);
   life.namesystem = std::make_unique<namenode::Namesystem>(
       options, namenode::Namesystem::Dependencies{
@@ -125,9 +121,11 @@ void SimNamenode::Start() {
                    .journal = life.journal.get(),
                    .image = std::make_unique<namenode::Image>(
                        std::make_unique<namenode::SharedStore>(image_.get())),
-                   .on_fatal = [ends](const Status& why) { ends(why, false); },
-                   .disk_space = [] { return DiskSpace{int64_t{1} << 40, int64_t{1} << 40}; },
-                   .imaged = [this](TxId txid) { Purge(txid); }});
+                   .on_fatal = ends,
+                   .disk_space = [this] {
+                     return DiskSpace{int64_t{1} << 40,
+                                      world_->now() < full_until_ ? 0 : int64_t{1} << 40};
+                   }});
   life.gate = std::make_unique<namenode::AnswerGate>(life.namesystem.get(),
                                                      [this] { return life_->role->MayAnswer(); });
   life.role = std::make_unique<HaRole>(HaRole::Dependencies{
@@ -140,28 +138,30 @@ void SimNamenode::Start() {
       .on_active = [this](uint64_t epoch) { BeginTurn(epoch); },
       .on_standby = [this] { life_->blocks->Follow(); },
       .on_unconfirmed = [this] { life_->gate->RefuseAll(); },
-      .on_failure = [ends](const Status& why) { ends(why, true); },
+      .on_failure =
+          [this](const Status& why) { run_->Violated(name_ + " cannot go on: " + why.message()); },
       .ask_others =
           [this](const std::function<void(bool)>& answer) {
-            const auto once = std::make_shared<std::function<void(bool)>>(answer);
-            const auto say = [this, once, life = lives_](bool active) {
-              if (life != lives_ || !up()) return;
-              if (*once != nullptr) std::exchange(*once, nullptr)(active);
-            };
-            world_->After(node_, seconds(1), [say] { say(false); });
-            world_->Send(node_, other_->node(), [this, say] {
-              const bool active = other_->up() && other_->MayAnswer();
-              world_->Send(other_->node(), node_, [say, active] { say(active); });
+            AskOther([answer](const StatusOr<namenode::Standing>& other) {
+              answer(other.ok() && other->leads);
             });
           },
       .is_ready = [this] { return !life_->namesystem->InSafeMode(); }});
+  life.peers = std::make_unique<namenode::PeerWatch>(namenode::PeerWatch::Dependencies{
+      .others = {[this](const auto& answer) { AskOther(answer); }},
+      .role = life.role.get(),
+      .namesystem = life.namesystem.get(),
+      .journal = life.journal.get(),
+      .timer = &timer_,
+      .executor = &life.executor});
   life.monitor = std::make_unique<namenode::HeartbeatMonitor>(
       life.datanodes.get(), life.blocks.get(), &timer_, &life.executor);
   if (const Status loaded = life.namesystem->LoadImage(); !loaded.ok()) {
-    return violated_(name_ + " cannot load its image: " + loaded.ToString());
+    return run_->Violated(name_ + " cannot load its image: " + loaded.ToString());
   }
   life.namesystem->Start();
   life.role->Start();
+  life.peers->Start();
   life.monitor->Start();
 }
 
@@ -169,7 +169,10 @@ void SimNamenode::Kill() {
   if (!up()) return;
   Life& life = *life_;
   world_->Silence(node_, true);  // the dead say nothing, whatever the destructors want
+  imaged_ = imaged();
+  run_->CountPaths(*life.journal);
   life.executor.End();
+  life.peers.reset();
   life.monitor->Stop();
   life.role->Stop();
   life.journal->GiveUp();
@@ -196,26 +199,32 @@ void SimNamenode::RestartAfter(Duration pause) {
   world_->After(node_, pause, [this] { Start(); });
 }
 
+void SimNamenode::DelayOrders(Duration time) {
+  for (auto& [uuid, session] : sessions_) {
+    if (world_->random().OneIn(2))
+      session.last_arrival = std::max(session.last_arrival, world_->now() + time);
+  }
+}
+
 void SimNamenode::GiveUp() {
   if (up()) life_->role->BecomeStandby([](const Status&) {});
 }
 
-void SimNamenode::TakeImageOfOther() {
-  auto copy = std::make_unique<MemoryStore>();
-  KvBatch batch;
-  const auto entry = other_->image_->NewIterator();
-  for (entry->SeekToFirst(); entry->Valid(); entry->Next())
-    batch.Put(std::string(entry->key()), std::string(entry->value()));
-  if (const Status written = copy->Write(batch, WriteSync::kYes); !written.ok()) {
-    return violated_("an image cannot be copied: " + written.ToString());
-  }
-  Kill();
-  image_ = std::move(copy);
-  imaged_ = other_->imaged_;
+void SimNamenode::AskOther(const std::function<void(StatusOr<namenode::Standing>)>& answer) {
+  const auto say = [this, answer, said = std::make_shared<bool>(),
+                    life = lives_](const StatusOr<namenode::Standing>& standing) {
+    if (life == lives_ && up() && !std::exchange(*said, true)) answer(standing);
+  };
+  world_->After(node_, seconds(1), [say] { say(DeadlineExceededError("no answer")); });
+  world_->Send(node_, other_->node(), [this, say] {
+    if (!other_->up()) return;
+    world_->Send(other_->node(), node_,
+                 [say, standing = other_->life_->peers->Own()] { say(standing); });
+  });
 }
 
-bool SimNamenode::active() const {
-  return up() && life_->role->active();
+TxId SimNamenode::imaged() const {
+  return up() ? life_->namesystem->Counts().checkpoint_txid : imaged_;
 }
 bool SimNamenode::MayAnswer() const {
   return up() && life_->role->MayAnswer();
@@ -223,29 +232,25 @@ bool SimNamenode::MayAnswer() const {
 namenode::Namesystem* SimNamenode::namesystem() {
   return life_->namesystem.get();
 }
-namenode::BlockManager* SimNamenode::blocks() {
-  return life_->blocks.get();
-}
-
-// Edits that both images hold may go.
-void SimNamenode::Purge(TxId imaged) {
-  imaged_ = imaged;
-  life_->journal->PurgeUpTo(std::min(imaged_, other_->imaged_));
-}
 
 // ---- clients -----------------------------------------------------------------------------------
 
 void SimNamenode::Serve(const SimCall& call, std::function<void(SimAnswer)> reply) {
   if (!up()) return;
   Life* const life = life_.get();
-  const auto run = [life, call, reply] {
-    call(life->namesystem.get(), [life, reply](const SimAnswer& answer) {
-      life->gate->Hold([reply, answer](const Status& may) {
-        reply(may.ok() ? answer : SimAnswer{.status = may});
+  const TxId acknowledged = run_->witness().acknowledged();
+  const auto run = [=, this] {
+    call(life->namesystem.get(), [=, this](const SimAnswer& answer) {
+      life->gate->Hold([=, this, seen = life->namesystem->last_txid()](const Status& may) {
+        if (!may.ok()) return reply({.status = may});
+        if (seen < acknowledged) run_->Violated(name_ + " answers from an old state");
+        run_->witness().Leads(name_);
+        run_->witness().Acknowledged(seen);
+        reply(answer);
       });
     });
   };
-  if (life->role->active()) return run();
+  if (life->role->leads()) return run();
   life->role->WhenClear([life, run, reply](bool ours) {
     if (!ours) return reply({.status = UnavailableError("a standby", Reason::kStandby)});
     life->executor.Post(run);
@@ -326,6 +331,12 @@ void SimNamenode::Disconnected(const std::string& uuid, int64_t session, uint64_
 
 void SimNamenode::Send(const std::string& uuid, NamenodeCommand command) {
   command.epoch = epoch_;
+  if (const auto* invalidate = std::get_if<InvalidateBlocks>(&command.work)) {
+    for (const Block& block : invalidate->blocks) {
+      run_->witness().Leads(name_);
+      orders_deletion_(uuid, block, epoch_);
+    }
+  }
   const auto known = sessions_.find(uuid);
   if (known == sessions_.end()) return;
   Session& session = known->second;
@@ -346,7 +357,7 @@ void SimNamenode::Send(const std::string& uuid, NamenodeCommand command) {
 }
 
 void SimNamenode::WhenSynced(std::function<void()> work) {
-  life_->namesystem->WhenSynced(std::move(work));
+  life_->role->WhenConfirmed(std::move(work));
 }
 
 }  // namespace tusk::sim

@@ -15,9 +15,10 @@
 #include "namenode/blocks/heartbeat_monitor.h"
 #include "namenode/ha/answer_gate.h"
 #include "namenode/ha/ha_role.h"
+#include "namenode/ha/peer_watch.h"
 #include "namenode/journal/quorum_journal.h"
 #include "namenode/namesystem/namesystem.h"
-#include "tests/sim/world.h"
+#include "tests/sim/sim_run.h"
 
 namespace tusk::sim {
 
@@ -34,11 +35,11 @@ using SimCall = std::function<void(namenode::Namesystem*, std::function<void(Sim
 
 class SimNamenode final : public namenode::DatanodeCommander, public namenode::LogGate {
  public:
-  using Connect = std::function<std::vector<std::unique_ptr<namenode::JournalPeer>>(int from)>;
+  // Hears of each order to delete a replica, as it leaves.
+  using OrdersDeletion =
+      std::function<void(const std::string& datanode, const Block& block, uint64_t epoch)>;
 
-  // `violated` hears of what must not be.
-  SimNamenode(World* world, int node, double rate, Connect connect,
-              std::function<void(const std::string&)> violated);
+  SimNamenode(SimRun* run, int node, double rate, OrdersDeletion orders_deletion);
   ~SimNamenode() override;
 
   void SetOther(SimNamenode* other) { other_ = other; }
@@ -49,13 +50,15 @@ class SimNamenode final : public namenode::DatanodeCommander, public namenode::L
   // The process ends; what was not synced is lost.
   void Kill();
   void RestartAfter(Duration pause);
+  void FillDisk(Duration time) { full_until_ = world_->now() + time; }
+  // What it says to DataNodes from now on arrives no sooner than after `time`.
+  void DelayOrders(Duration time);
   void GiveUp();  // as `haadmin -transitionToStandby`
 
   bool up() const { return life_ != nullptr; }
-  bool active() const;
+  TxId imaged() const;
   bool MayAnswer() const;
   namenode::Namesystem* namesystem();
-  namenode::BlockManager* blocks();
 
   // A call that has arrived. `reply` is called once, or never.
   void Serve(const SimCall& call, std::function<void(SimAnswer)> reply);
@@ -79,20 +82,20 @@ class SimNamenode final : public namenode::DatanodeCommander, public namenode::L
 
   void BeginTurn(uint64_t epoch);
   void HearOfEpoch(uint64_t known, bool first);
-  void TakeImageOfOther();
-  void Purge(TxId imaged);
+  void AskOther(const std::function<void(StatusOr<namenode::Standing>)>& answer);
 
+  SimRun* const run_;
   World* const world_;
   const int node_;
   const std::string name_;
-  const Connect connect_;
-  const std::function<void(const std::string&)> violated_;
+  const OrdersDeletion orders_deletion_;
   SimNamenode* other_ = nullptr;
   const DriftingClock clock_;
   SimTimer timer_;
 
   std::unique_ptr<MemoryStore> image_ = std::make_unique<MemoryStore>();  // outlives processes
-  TxId imaged_;
+  TxId imaged_;  // when the last process ended
+  TimePoint full_until_;
   int lives_ = 0;
   std::map<std::string, Session> sessions_;
   std::map<std::string, bool> told_;  // DataNodes that have heard our epoch

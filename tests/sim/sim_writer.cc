@@ -9,70 +9,46 @@
 namespace tusk::sim {
 
 using namenode::LoggedEdits;
-using namenode::QuorumCounters;
 using std::chrono::milliseconds;
 
 void Truth::See(TxId txid, const std::string& payload, const std::string& who) {
+  run_->witness().Acknowledged(txid);
   const auto at = static_cast<size_t>(txid.value() - 1);
   if (edits_.size() <= at) edits_.resize(at + 1);
   if (edits_[at].empty()) {
     edits_[at] = payload;
     fingerprint_ = fingerprint_ * 31 + Crc32c(payload, static_cast<uint32_t>(at));
   } else if (edits_[at] != payload) {
-    Violated(who + " finds \"" + payload + "\" as edit " + std::to_string(txid.value()) +
-             ", which was \"" + edits_[at] + "\"");
+    run_->Violated(who + " finds \"" + payload + "\" as edit " + std::to_string(txid.value()) +
+                   ", which was \"" + edits_[at] + "\"");
   }
 }
 
-void Truth::Acknowledged(TxId last, TimePoint now) {
-  acknowledged_ = std::max(acknowledged_, last);
-  acknowledged_at_ = now;
-  ++batches_;
-}
-
-SimWriter::SimWriter(World* world, int node, double rate, bool writes, Connect connect,
-                     Truth* truth)
-    : world_(world),
+SimWriter::SimWriter(SimRun* run, int node, double rate, bool writes, Truth* truth)
+    : run_(run),
+      world_(run->world()),
       node_(node),
       name_((writes ? "w" : "r") + std::to_string(node)),
       writes_(writes),
-      connect_(std::move(connect)),
       truth_(truth),
-      clock_(world, rate),
-      timer_(world, node, rate) {}
+      clock_(world_, rate),
+      timer_(world_, node, rate) {}
 
 SimWriter::~SimWriter() = default;
 
-const QuorumCounters& SimWriter::counters() {
-  if (journal_ != nullptr) {
-    const QuorumCounters now = journal_->counters();
-    counters_.turns += now.turns;
-    counters_.failed_asks += now.failed_asks;
-    counters_.failed_votes += now.failed_votes;
-    counters_.lapses += now.lapses;
-    counters_.continued += now.continued;
-    counters_.lost += now.lost;
-    counters_.tails += now.tails;
-    counters_.catch_ups += now.catch_ups;
-    counters_.admissions += now.admissions;
-    journal_.reset();
-  }
-  return counters_;
+void SimWriter::End() {
+  if (journal_ != nullptr) run_->CountPaths(*journal_);
+  journal_.reset();
 }
 
 void SimWriter::Start() {
   ++life_;
-  journal_ = std::make_unique<namenode::QuorumJournal>(
-      namenode::QuorumJournalOptions{.cluster_id = "CID-sim",
-                                     .process = name_ + "-" + std::to_string(life_),
-                                     .first_record = name_ + " begins " + std::to_string(life_),
-                                     .patience = std::chrono::seconds(5),
-                                     .round = milliseconds(400),
-                                     .heartbeat = milliseconds(125),
-                                     .tick = milliseconds(50),
-                                     .window_bytes = 1024,
-                                     .message_bytes = 512},
-      connect_(node_), &clock_, &timer_, Random(world_->random().Next()));
+  journal_ = run_->Connect(node_,
+                           {.process = name_ + "-" + std::to_string(life_),
+                            .first_record = name_ + " begins " + std::to_string(life_),
+                            .window_bytes = 1024,
+                            .message_bytes = 512},
+                           &clock_, &timer_);
   if (!writes_) return Follow();
   journal_->TakeEpoch(0, [this, life = life_](const StatusOr<uint64_t>& epoch) {
     if (life != life_) return;
@@ -81,7 +57,7 @@ void SimWriter::Start() {
 }
 
 void SimWriter::Restart(Duration pause) {
-  counters();  // ends the process
+  End();
   world_->After(node_, pause, [this, life = ++life_] {
     if (life == life_) Start();
   });
@@ -107,13 +83,12 @@ void SimWriter::Recover(uint64_t epoch) {
   journal_->Recover(position_, [this, life = life_](const StatusOr<TxId>& end) {
     if (life != life_) return;
     if (!end.ok()) {
-      if (end.status().code() == Code::kDataLoss) truth_->Violated(end.status().ToString());
+      if (end.status().code() == Code::kDataLoss) run_->Violated(end.status().ToString());
       return Fail(end.status());
     }
-    if (*end <= truth_->acknowledged() && HoldsLease()) {
-      truth_->Violated(name_ + " begins with a log up to " + std::to_string(end->value()) +
-                       ", but " + std::to_string(truth_->acknowledged().value()) +
-                       " was acknowledged");
+    if (*end < run_->witness().acknowledged() && HoldsLease()) {
+      run_->Violated(name_ + " begins with a log up to " + std::to_string(end->value()) + ", but " +
+                     std::to_string(run_->witness().acknowledged().value()) + " was acknowledged");
     }
     ReadOn(*end);
   });
@@ -124,11 +99,11 @@ void SimWriter::ReadOn(TxId end) {
   journal_->Read(position_, [this, end, life = life_](const StatusOr<LoggedEdits>& edits) {
     if (life != life_) return;
     if (!edits.ok()) {
-      if (edits.status().code() == Code::kDataLoss) truth_->Violated(edits.status().ToString());
+      if (edits.status().code() == Code::kDataLoss) run_->Violated(edits.status().ToString());
       return Fail(edits.status());
     }
     if (edits->empty()) {
-      if (HoldsLease()) truth_->Violated(name_ + " recovers more edits than it can read");
+      if (HoldsLease()) run_->Violated(name_ + " recovers more edits than it can read");
       return Fail(UnavailableError("the turn was lost meanwhile"));
     }
     for (size_t i = 0; i < edits->size(); ++i) {
@@ -163,7 +138,6 @@ void SimWriter::Write() {
         position_ = TxId(position_.value() + 1);
         truth_->See(position_, payload, name_);
       }
-      truth_->Acknowledged(position_, world_->now());
       Write();
     });
   });
@@ -172,7 +146,7 @@ void SimWriter::Write() {
 void SimWriter::Follow() {
   journal_->Read(position_, [this, life = life_](const StatusOr<LoggedEdits>& edits) {
     if (life != life_) return;
-    if (edits.status().code() == Code::kDataLoss) truth_->Violated(edits.status().ToString());
+    if (edits.status().code() == Code::kDataLoss) run_->Violated(edits.status().ToString());
     bool more = false;
     if (edits.ok()) {
       for (size_t i = 0; i < edits->size(); ++i) {

@@ -8,41 +8,32 @@
 #include <vector>
 
 #include "namenode/journal/quorum_journal.h"
-#include "tests/sim/world.h"
+#include "tests/sim/sim_run.h"
 
 namespace tusk::sim {
 
 // What all writers and readers have seen of the log, and whether they agree.
 class Truth {
  public:
+  explicit Truth(SimRun* run) : run_(run) {}
+
   // An edit that counts. A violation when another one was seen at its place.
   void See(TxId txid, const std::string& payload, const std::string& who);
-  void Violated(const std::string& what) { violations_.push_back(what); }
-
-  void Acknowledged(TxId last, TimePoint now);
-  TxId acknowledged() const { return acknowledged_; }
-  TimePoint acknowledged_at() const { return acknowledged_at_; }
-  int64_t batches() const { return batches_; }
-  const std::vector<std::string>& violations() const { return violations_; }
   uint64_t fingerprint() const { return fingerprint_; }
 
  private:
+  SimRun* const run_;
   std::vector<std::string> edits_;  // by txid - 1; empty: not seen yet
-  TxId acknowledged_;
-  TimePoint acknowledged_at_;
-  int64_t batches_ = 0;
   uint64_t fingerprint_ = 0;
-  std::vector<std::string> violations_;
 };
 
 class SimWriter {
  public:
-  using Connect = std::function<std::vector<std::unique_ptr<namenode::JournalPeer>>(int from)>;
-
-  SimWriter(World* world, int node, double rate, bool writes, Connect connect, Truth* truth);
+  SimWriter(SimRun* run, int node, double rate, bool writes, Truth* truth);
   ~SimWriter();
 
   void Start();
+  void End();
   // The process dies, and comes back after `pause`.
   void Restart(Duration pause);
   void GiveUp();
@@ -50,7 +41,7 @@ class SimWriter {
   bool HoldsLease() const { return journal_ != nullptr && journal_->HoldsLease(); }
   TxId position() const { return position_; }
   void Purge(TxId upto);
-  const namenode::QuorumCounters& counters();
+  const std::string& name() const { return name_; }
 
  private:
   void Fail(const Status& why);
@@ -59,11 +50,11 @@ class SimWriter {
   void Write();
   void Follow();
 
+  SimRun* const run_;
   World* const world_;
   const int node_;
   const std::string name_;
   const bool writes_;
-  const Connect connect_;
   Truth* const truth_;
   const DriftingClock clock_;
   SimTimer timer_;
@@ -73,7 +64,6 @@ class SimWriter {
   uint64_t epoch_ = 0;
   TxId position_;  // all up to here was seen and counts
   int64_t written_ = 0;
-  namenode::QuorumCounters counters_;
 };
 
 }  // namespace tusk::sim

@@ -2,7 +2,5 @@ tusk_library(namenode_journal_server SRCS journal_codec.cc journal_host.cc journ
              journalnode_server.cc quorum_client.cc
              DEPS namenode_journal common_config common_grpc common_io common_net common_security
                   proto_tusk_journal)
-tusk_program(tusk-journalnode SRCS journalnode_main.cc
-             DEPS namenode_journal_server common_daemon common_grpc)
 tusk_test(namenode_journal_server_test SRCS journal_server_test.cc
           DEPS namenode_journal_server common_testing LABELS unit)

@@ -19,9 +19,24 @@ EditPosition FromProto(const pb::Position& in) {
   return {TxId(in.txid()), in.epoch()};
 }
 
+void ToProto(const Membership& membership, pb::Membership* out) {
+  out->set_number(membership.number);
+  for (const std::string& member : membership.members) out->add_members(member);
+}
+
+Membership FromProto(const pb::Membership& in) {
+  return {in.number(), {in.members().begin(), in.members().end()}};
+}
+
+// Txids are counted on from and become names of files, so they stay far from the ends of their type.
+Status CheckTxid(int64_t txid) {
+  if (txid >= 0 && txid < int64_t{1} << 62) return Status::Ok();
+  return InvalidArgumentError("no edit has the number " + std::to_string(txid));
+}
+
 void ToProto(const JournalState& state, pb::State* out) {
   out->set_member(state.member);
-  out->set_membership(state.membership);
+  ToProto(state.membership, out->mutable_membership());
   out->set_admitted(state.admitted);
   out->set_epoch(state.epoch);
   out->set_process(state.process);
@@ -36,7 +51,7 @@ void ToProto(const JournalState& state, pb::State* out) {
 
 JournalState FromProto(const pb::State& in) {
   return {.member = in.member(),
-          .membership = in.membership(),
+          .membership = FromProto(in.membership()),
           .admitted = in.admitted(),
           .epoch = in.epoch(),
           .process = in.process(),
@@ -57,7 +72,7 @@ StatusOr<std::string> PackRequest(const std::string& journal, const JournalReque
   out.set_kind(static_cast<uint32_t>(request.kind));
   out.set_cluster_id(request.cluster_id);
   out.set_member(request.member);
-  out.set_membership(request.membership);
+  ToProto(request.membership, out.mutable_membership());
   out.set_epoch(request.epoch);
   out.set_process(request.process);
   ToProto(request.before, out.mutable_before());
@@ -72,15 +87,16 @@ StatusOr<std::string> PackRequest(const std::string& journal, const JournalReque
 StatusOr<JournalRequest> UnpackRequest(std::string_view bytes, std::string* journal) {
   pb::Request in;
   RETURN_IF_ERROR(UnpackMessage(bytes, &in));
-  if (in.kind() > static_cast<uint32_t>(JournalRequest::Kind::kForm)) {
+  if (in.kind() > static_cast<uint32_t>(JournalRequest::Kind::kRebuild)) {
     return InvalidArgumentError("a journal request of kind " + std::to_string(in.kind()) +
                                 ", which this program does not know");
   }
+  RETURN_IF_ERROR(CheckTxid(in.before().txid()));
   *journal = in.journal();
   return JournalRequest{.kind = static_cast<JournalRequest::Kind>(in.kind()),
                         .cluster_id = in.cluster_id(),
                         .member = in.member(),
-                        .membership = in.membership(),
+                        .membership = FromProto(in.membership()),
                         .epoch = in.epoch(),
                         .process = in.process(),
                         .before = FromProto(in.before()),
@@ -103,6 +119,7 @@ StatusOr<std::string> PackRead(const std::string& journal, const JournalReadRequ
 StatusOr<JournalReadRequest> UnpackRead(std::string_view bytes, std::string* journal) {
   pb::ReadRequest in;
   RETURN_IF_ERROR(UnpackMessage(bytes, &in));
+  RETURN_IF_ERROR(CheckTxid(in.after()));
   *journal = in.journal();
   return JournalReadRequest{
       .cluster_id = in.cluster_id(), .after = TxId(in.after()), .known = TxId(in.known())};
@@ -131,13 +148,14 @@ StatusOr<std::string> PackEdits(const JournalEdits& edits) {
   pb::Edits out;
   ToProto(edits.before, out.mutable_before());
   out.set_frames(edits.frames);
+  out.set_reaches_end(edits.reaches_end);
   return PackMessage(out);
 }
 
 StatusOr<JournalEdits> UnpackEdits(std::string_view bytes) {
   pb::Edits in;
   RETURN_IF_ERROR(UnpackMessage(bytes, &in));
-  return JournalEdits{FromProto(in.before()), std::move(*in.mutable_frames())};
+  return JournalEdits{FromProto(in.before()), std::move(*in.mutable_frames()), in.reaches_end()};
 }
 
 }  // namespace tusk::namenode

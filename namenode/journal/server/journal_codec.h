@@ -11,6 +11,9 @@ namespace tusk::namenode {
 
 inline constexpr char kJournalCallMethod[] = "/tusk.Journal/Call";
 inline constexpr char kJournalReadMethod[] = "/tusk.Journal/Read";
+// The same over calls that stay open (journal_line.h).
+inline constexpr char kJournalCallLine[] = "/tusk.Journal/CallLine";
+inline constexpr char kJournalReadLine[] = "/tusk.Journal/ReadLine";
 
 // `journal`: which one of the JournalNode's.
 StatusOr<std::string> PackRequest(const std::string& journal, const JournalRequest& request);

@@ -62,10 +62,13 @@ class JournalHost::Hosted {
     return Status::Ok();
   }
 
+  const JournalRecord& record() const { return node_->record(); }
+
   StatusOr<std::string> Handle(const JournalRequest& request) {
     RETURN_IF_ERROR(Open());
     const JournalAnswer answer = node_->Handle(request);
-    if (!request.catch_up.empty()) catch_up_->Start(request.catch_up, request.cluster_id);
+    if (answer.verdict == JournalVerdict::kOk && !request.catch_up.empty())
+      catch_up_->Start(request.catch_up, request.cluster_id);
     return PackAnswer(answer);
   }
 
@@ -93,7 +96,7 @@ JournalHost::~JournalHost() {
   Stop();
 }
 
-Status JournalHost::Start() {
+Status JournalHost::Start(const Check& check) {
   ASSIGN_OR_RETURN(const std::vector<DirEntry> entries, env_->List(dir_));
   for (const DirEntry& entry : entries) {
     if (!entry.is_dir || !IsName(entry.name)) continue;
@@ -102,6 +105,7 @@ Status JournalHost::Start() {
     Notification done;
     journal->Post([&] {
       opened = journal->Open();
+      if (opened.ok() && check != nullptr) opened = check(entry.name, journal->record());
       done.Notify();
     });
     done.Wait();
@@ -137,18 +141,22 @@ void JournalHost::AddTo(GrpcServices* services) {
     auto shared = std::make_shared<JournalRequest>(*std::move(request));
     (*journal)->Post([hosted = journal->get(), shared, reply] { reply(hosted->Handle(*shared)); });
   };
-  services->AddCall(kJournalCallMethod, [answer](const GrpcCaller&, const std::string& bytes,
-                                                 const GrpcReply& reply) { answer(bytes, reply); });
-  JournalLine::AddTo(services, answer);
-  services->AddCall(kJournalReadMethod, [this](const GrpcCaller&, const std::string& bytes,
-                                               const GrpcReply& reply) {
+  const auto read = [this](const std::string& bytes, const GrpcReply& reply) {
     std::string name;
     const auto request = UnpackRead(bytes, &name);
     if (!request.ok()) return reply(request.status());
     const auto journal = Find(name);
     if (!journal.ok()) return reply(journal.status());
     (*journal)->Post([hosted = journal->get(), request, reply] { reply(hosted->Read(*request)); });
-  });
+  };
+  const auto add = [services](const char* method, const char* line,
+                              const JournalLine::Answer& serve) {
+    services->AddCall(method, [serve](const GrpcCaller&, const std::string& bytes,
+                                      const GrpcReply& reply) { serve(bytes, reply); });
+    JournalLine::AddTo(services, line, serve);
+  };
+  add(kJournalCallMethod, kJournalCallLine, answer);
+  add(kJournalReadMethod, kJournalReadLine, read);
 }
 
 void JournalHost::Stop() {

@@ -19,6 +19,7 @@
 #include "common/grpc/server.h"
 #include "common/io/env.h"
 #include "namenode/journal/journal_peer.h"
+#include "namenode/journal/journal_record.h"
 
 namespace tusk::namenode {
 
@@ -31,7 +32,9 @@ class JournalHost {
   JournalHost(std::string dir, Duration lease, Env* env, const Clock* clock, Dial dial);
   ~JournalHost();
 
-  Status Start();
+  // `check` is given the name and the record of each journal that is there; its error ends the start.
+  using Check = std::function<Status(const std::string& name, const JournalRecord& record)>;
+  Status Start(const Check& check = nullptr);
   void AddTo(GrpcServices* services);
   void Stop() EXCLUDES(mu_);
 

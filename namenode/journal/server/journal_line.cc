@@ -7,11 +7,11 @@
 
 #include "common/base/bytes.h"
 #include "common/concurrent/mutex.h"
+#include "common/grpc/status_bridge.h"
 
 namespace tusk::namenode {
 namespace {
 
-constexpr char kMethod[] = "/tusk.Journal/Line";
 constexpr size_t kNumberSize = 8;
 constexpr Duration kLookInterval = std::chrono::milliseconds(100);
 
@@ -58,8 +58,8 @@ struct JournalLine::State {
   std::map<uint64_t, Pending> pending GUARDED_BY(mu);
 };
 
-JournalLine::JournalLine(GrpcChannel* channel, Timer* timer, Duration limit)
-    : channel_(channel), limit_(limit), state_(std::make_shared<State>()) {
+JournalLine::JournalLine(GrpcChannel* channel, const char* method, Timer* timer, Duration limit)
+    : channel_(channel), method_(method), limit_(limit), state_(std::make_shared<State>()) {
   timer_ = timer->Every(kLookInterval, [state = state_] {
     const TimePoint now = Clock::Real()->Now();
     state->End(DeadlineExceededError("no answer in time"),
@@ -79,7 +79,8 @@ JournalLine::~JournalLine() {
   while (state_->open > 0) state_->none_open.Wait(state_->mu);
 }
 
-GrpcStreamPtr JournalLine::Open(GrpcChannel* channel, const std::shared_ptr<State>& state) {
+GrpcStreamPtr JournalLine::Open() {
+  const std::shared_ptr<State> state = state_;
   StreamHandler handler;
   handler.message = [state](const GrpcStreamPtr&, const std::string& message) {
     if (message.size() <= kNumberSize) return;
@@ -93,7 +94,7 @@ GrpcStreamPtr JournalLine::Open(GrpcChannel* channel, const std::shared_ptr<Stat
     }
     std::string rest = message.substr(kNumberSize + 1);
     if (message[kNumberSize] == 0) return done(std::move(rest));
-    done(UnavailableError(std::move(rest)));
+    done(FromWire({.code = message[kNumberSize], .message = {rest.data(), rest.size()}}));
   };
   handler.closed = [state](const GrpcStreamPtr& stream, const Status& status) {
     {
@@ -111,7 +112,7 @@ GrpcStreamPtr JournalLine::Open(GrpcChannel* channel, const std::shared_ptr<Stat
     MutexLock lock(state->mu);
     ++state->open;
   }
-  return channel->OpenStream(kMethod, std::move(handler));
+  return channel_->OpenStream(method_, std::move(handler));
 }
 
 void JournalLine::Ask(const std::string& request, Done done) {
@@ -121,7 +122,7 @@ void JournalLine::Ask(const std::string& request, Done done) {
     stream = state_->stream;
   }
   if (stream == nullptr) {
-    GrpcStreamPtr opened = Open(channel_, state_);
+    GrpcStreamPtr opened = Open();
     MutexLock lock(state_->mu);
     if (state_->stream == nullptr)
       state_->stream = opened;  // perhaps it has ended already: see below
@@ -145,15 +146,16 @@ void JournalLine::Ask(const std::string& request, Done done) {
               [number](uint64_t each, const State::Pending&) { return each == number; });
 }
 
-void JournalLine::AddTo(GrpcServices* services, Answer answer) {
-  services->AddStream(kMethod, [answer = std::move(answer)](const GrpcCaller&) {
+void JournalLine::AddTo(GrpcServices* services, const char* method, Answer answer) {
+  services->AddStream(method, [answer = std::move(answer)](const GrpcCaller&) {
     StreamHandler handler;
     handler.message = [answer](const GrpcStreamPtr& stream, const std::string& message) {
       if (message.size() < kNumberSize) return stream->Cancel();
       const auto number = LoadBigEndian<uint64_t>(message.data());
       answer(message.substr(kNumberSize), [stream, number](const StatusOr<std::string>& result) {
         const std::string_view rest = result.ok() ? *result : result.status().message();
-        std::string reply = Numbered(number, std::string(1, result.ok() ? '\0' : '\1'));
+        std::string reply =
+            Numbered(number, std::string(1, static_cast<char>(result.status().code())));
         reply += rest;
         if (stream->Send(std::move(reply)) != SendResult::kOk) stream->Cancel();
       });

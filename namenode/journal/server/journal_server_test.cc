@@ -32,7 +32,7 @@ TEST(JournalCodecTest, ARequestComesAsItWasSent) {
   const JournalRequest sent{.kind = JournalRequest::Kind::kAppend,
                             .cluster_id = "CID",
                             .member = "m",
-                            .membership = 7,
+                            .membership = {7, {"m", "n"}},
                             .epoch = 8,
                             .process = "p",
                             .before = {TxId(9), 5},
@@ -99,6 +99,10 @@ class JournalServerTest : public testing::Test {
                                           Clock::Real(), &timer_);
   }
 
+  Status Form(const std::string& cluster_id) {
+    return QuorumConnection(address_, Node::Secret()).Survey(cluster_id).Form();
+  }
+
   // What the log holds, and the epoch in which it is ours.
   std::vector<std::string> Open(Journal* journal) {
     std::vector<std::string> edits;
@@ -135,7 +139,7 @@ class JournalServerTest : public testing::Test {
 };
 
 TEST_F(JournalServerTest, TheNextWriterFindsWhatTwoOfThreeHave) {
-  ASSERT_OK(QuorumClient::Form(address_, "CID", Node::Secret(), Clock::Real()));
+  ASSERT_OK(Form("CID"));
   auto first = Connect();
   EXPECT_THAT(Open(first.get()), ElementsAre("begin"));
   EXPECT_OK(Append(first.get(), "one"));
@@ -153,14 +157,13 @@ TEST_F(JournalServerTest, AQuorumIsFormedOnceAndOfEmptyJournalsOnly) {
   const auto refused =
       OpenLog(early.get(), TxId(0), [](TxId, std::string_view) { return Status::Ok(); });
   EXPECT_THAT(refused, MessageContains("-initializeSharedEdits"));
-  ASSERT_OK(QuorumClient::Form(address_, "CID", Node::Secret(), Clock::Real()));
-  EXPECT_OK(QuorumClient::Form(address_, "CID", Node::Secret(), Clock::Real()));  // once more
-  const Status other = QuorumClient::Form(address_, "CID-2", Node::Secret(), Clock::Real());
+  ASSERT_OK(Form("CID"));
+  EXPECT_OK(Form("CID"));  // once more
+  const Status other = Form("CID-2");
   EXPECT_THAT(other, MessageContains("belongs to cluster CID"));
   auto writer = Connect();
   Open(writer.get());
-  EXPECT_THAT(QuorumClient::Form(address_, "CID", Node::Secret(), Clock::Real()),
-              MessageContains("with edits up to 1"));
+  EXPECT_THAT(Form("CID"), MessageContains("with edits up to 1"));
 }
 
 }  // namespace

@@ -20,13 +20,8 @@ class JournalStub final : public JournalPeer {
  public:
   static constexpr Duration kAnswerLimit = std::chrono::seconds(1);
 
-  // With a timer, which outlives it, appends go over a call that stays open.
-  JournalStub(std::unique_ptr<GrpcChannel> channel, std::string journal, Timer* timer = nullptr)
-      : channel_(std::move(channel)),
-        journal_(std::move(journal)),
-        line_(timer == nullptr
-                  ? nullptr
-                  : std::make_unique<JournalLine>(channel_.get(), timer, kAnswerLimit)) {}
+  // With a timer, which outlives it, requests go over calls that stay open.
+  JournalStub(std::unique_ptr<GrpcChannel> channel, std::string journal, Timer* timer = nullptr);
   ~JournalStub() override;
 
   const std::string& name() const override { return channel_->target(); }
@@ -41,12 +36,13 @@ class JournalStub final : public JournalPeer {
     int count GUARDED_BY(mu) = 0;
   };
 
-  void Send(const char* method, StatusOr<std::string> request,
+  void Send(JournalLine* line, const char* method, StatusOr<std::string> request,
             std::function<void(StatusOr<std::string>)> done);
 
   const std::unique_ptr<GrpcChannel> channel_;
   const std::string journal_;
-  std::unique_ptr<JournalLine> line_;
+  std::unique_ptr<JournalLine> calls_;
+  std::unique_ptr<JournalLine> reads_;
   const std::shared_ptr<Due> due_ = std::make_shared<Due>();
 };
 

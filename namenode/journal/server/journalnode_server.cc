@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "common/base/log.h"
 #include "common/concurrent/thread_pool.h"
 #include "common/config/core_keys.h"
 #include "common/config/journal_keys.h"
@@ -9,6 +10,7 @@
 #include "common/grpc/server.h"
 #include "common/io/directory_mode.h"
 #include "common/io/env.h"
+#include "common/net/own_host.h"
 #include "common/security/user.h"
 #include "namenode/journal/server/journal_host.h"
 #include "namenode/journal/server/journal_stub.h"
@@ -19,6 +21,22 @@ namespace {
 constexpr Duration kStopLimit = std::chrono::milliseconds(200);
 constexpr int kDefaultPort = 8485;
 
+// This machine by the name that the quorum has for it. The way to another member shows its address
+// where that name does not.
+OwnHost FindOwnHost(const std::optional<QuorumAddress>& quorum) {
+  std::string name;
+  HostPort other;
+  for (const std::string& node : quorum.value_or(QuorumAddress()).journal_nodes) {
+    const HostPort address = ParseHostPort(node, kDefaultPort).value();
+    if (ListenOnEach({address.host, 0}).ok()) {
+      name = address.host;
+    } else {
+      other = address;
+    }
+  }
+  return OwnHost::Find(name, other);
+}
+
 }  // namespace
 
 StatusOr<JournalnodeOptions> JournalnodeOptions::FromConfiguration(const Configuration& conf) {
@@ -28,6 +46,16 @@ StatusOr<JournalnodeOptions> JournalnodeOptions::FromConfiguration(const Configu
   auto bind = ParseHostPort(address, kDefaultPort);
   if (!bind.ok()) return bind.status().WithContext(keys::kJournalNodeRpcAddress.name);
   options.bind = *std::move(bind);
+  ASSIGN_OR_RETURN(const std::string quorum, conf.Get(keys::kSharedEditsDir));
+  if (!quorum.empty()) {
+    ASSIGN_OR_RETURN(options.quorum, QuorumAddress::Parse(quorum));
+  }
+  if (!conf.IsSet(keys::kJournalNodeRpcAddress.name)) {
+    const OwnHost own = FindOwnHost(options.quorum);
+    options.bind = own.ListenAt(options.bind, /*chosen=*/false);
+    const std::string warning = own.Warning(keys::kJournalNodeRpcAddress.name);
+    if (!warning.empty()) LOG_WARN("{}", warning);
+  }
   ASSIGN_OR_RETURN(const std::string dir, conf.Get(keys::kJournalNodeEditsDir));
   const auto uri = ParseUri(dir);
   if (!uri.ok() || (!uri->scheme.empty() && uri->scheme != "file") || !uri->path.starts_with('/')) {
@@ -59,7 +87,9 @@ class JournalnodeServer::Parts {
       return std::make_shared<JournalStub>(std::move(channel), name);
     };
     host_ = std::make_unique<JournalHost>(options_.edits_dir, options_.lease, env, clock_, dial);
-    RETURN_IF_ERROR(host_->Start());
+    RETURN_IF_ERROR(host_->Start([&](const std::string& name, const JournalRecord& record) {
+      return CheckFitsQuorum(name, record, secret);
+    }));
     GrpcServices services;
     host_->AddTo(&services);
     ASSIGN_OR_RETURN(server_,
@@ -76,6 +106,18 @@ class JournalnodeServer::Parts {
   int port() const { return server_->port(); }
 
  private:
+  // Our own port is not open yet, so only the others answer.
+  Status CheckFitsQuorum(const std::string& name, const JournalRecord& record,
+                         const ClusterSecret& secret) const {
+    if (!options_.quorum.has_value() || options_.quorum->journal != name) return Status::Ok();
+    const QuorumConnection quorum(*options_.quorum, secret);
+    const Status fits = quorum.Survey(record.cluster_id).CheckMayJoin(record.member);
+    if (fits.ok()) return fits;
+    return FailedPreconditionError(
+        JoinPath(options_.edits_dir, name) + ": " + fits.message() +
+        "; correct dfs.journalnode.edits.dir, or run `tusk journalnode -replace`");
+  }
+
   const JournalnodeOptions options_;
   const Clock* const clock_ = Clock::Real();
   ThreadPool calls_;

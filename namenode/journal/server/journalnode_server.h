@@ -2,21 +2,25 @@
 //
 // Life:    Start returns when the port takes calls; Stop (or the destructor) ends it.
 // On disk: <edits dir>/in_use.lock and a folder for each journal.
-// Fails:   Start with one line: directory in use, a damaged journal, a port that is taken.
+// Fails:   Start with one line: directory in use, a port that is taken, a journal that is damaged,
+//          of another cluster than its quorum, or a copy of another member's.
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "common/base/status.h"
 #include "common/config/configuration.h"
 #include "common/net/host_port.h"
+#include "namenode/journal/server/quorum_client.h"
 
 namespace tusk::namenode {
 
 struct JournalnodeOptions {
   HostPort bind;  // dfs.journalnode.rpc-address
   std::string edits_dir;
+  std::optional<QuorumAddress> quorum;  // dfs.namenode.shared.edits.dir, where it is set
   Duration lease{0};
   std::string cluster_secret_file;
 

@@ -8,8 +8,6 @@
 #include "common/base/random.h"
 #include "common/grpc/channel.h"
 #include "common/net/host_port.h"
-#include "namenode/journal/form_quorum.h"
-#include "namenode/journal/release_votes.h"
 #include "namenode/journal/server/journal_stub.h"
 
 namespace tusk::namenode {
@@ -62,6 +60,9 @@ StatusOr<QuorumAddress> QuorumAddress::Parse(const std::string& uri) {
   return address;
 }
 
+QuorumConnection::QuorumConnection(const QuorumAddress& address, const ClusterSecret& secret)
+    : answers_("quorum", 1), journals_(Connect(address, secret, Clock::Real(), &answers_)) {}
+
 QuorumClient::QuorumClient(const QuorumAddress& address, const std::string& cluster_id,
                            std::string first_record, const ClusterSecret& secret,
                            const Clock* clock, Timer* timer)
@@ -78,20 +79,6 @@ QuorumClient::~QuorumClient() {
   quorum_->GiveUp();
   quorum_.reset();
   answers_.Stop();
-}
-
-Status QuorumClient::Form(const QuorumAddress& address, const std::string& cluster_id,
-                          const ClusterSecret& secret, const Clock* clock) {
-  ThreadPool answers("nn-quorum", 1);
-  return FormQuorum(Connect(address, secret, clock, &answers), cluster_id);
-}
-
-void QuorumClient::ReleaseVotesOf(const std::string& process, const QuorumAddress& address,
-                                  const std::string& cluster_id, const ClusterSecret& secret,
-                                  const Clock* clock) {
-  ThreadPool answers("nn-quorum", 1);
-  const auto journals = Connect(address, secret, clock, &answers);
-  namenode::ReleaseVotesOf(process, cluster_id, journals, 2 * JournalStub::kAnswerLimit);
 }
 
 void QuorumClient::TakeEpoch(uint64_t above, std::function<void(StatusOr<uint64_t>)> done) {

@@ -14,6 +14,7 @@
 #include "common/concurrent/thread_pool.h"
 #include "common/concurrent/timer.h"
 #include "common/grpc/cluster_secret.h"
+#include "namenode/journal/quorum_admin.h"
 #include "namenode/journal/quorum_journal.h"
 
 namespace tusk::namenode {
@@ -27,6 +28,20 @@ struct QuorumAddress {
   static StatusOr<QuorumAddress> Parse(const std::string& uri);
 };
 
+// The JournalNodes of a quorum, for a command that asks them something and ends.
+class QuorumConnection {
+ public:
+  QuorumConnection(const QuorumAddress& address, const ClusterSecret& secret);
+
+  const std::vector<std::unique_ptr<JournalPeer>>& journals() const { return journals_; }
+  // Waits for their answers. This object outlives the result.
+  QuorumSurvey Survey(const std::string& cluster_id) const { return {&journals_, cluster_id}; }
+
+ private:
+  ThreadPool answers_;
+  const std::vector<std::unique_ptr<JournalPeer>> journals_;
+};
+
 class QuorumClient final : public Journal {
  public:
   // `first_record`: payload of an edit that changes nothing.
@@ -35,15 +50,6 @@ class QuorumClient final : public Journal {
                Timer* timer);
   ~QuorumClient() override;
 
-  // Makes the JournalNodes, which are empty, the members of a new quorum. Waits.
-  static Status Form(const QuorumAddress& address, const std::string& cluster_id,
-                     const ClusterSecret& secret, const Clock* clock);
-
-  // Gives back the votes of another process that has died: see release_votes.h. Waits, some seconds at
-  // most.
-  static void ReleaseVotesOf(const std::string& process, const QuorumAddress& address,
-                             const std::string& cluster_id, const ClusterSecret& secret,
-                             const Clock* clock);
   // As what we vote.
   const std::string& process() const { return process_; }
 
@@ -55,6 +61,7 @@ class QuorumClient final : public Journal {
   bool low_on_room() const override;
   bool HoldsLease() const override;
   void GiveUp() override;
+  void Hurry() override { quorum_->Hurry(); }
   bool turns_last() const override { return true; }
 
  private:

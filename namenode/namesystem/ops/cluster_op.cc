@@ -20,15 +20,19 @@ StatusOr<std::vector<DatanodeStorageReport>> Namesystem::GetDatanodeStorageRepor
   return datanodes_->StorageReport(type);
 }
 
+void Namesystem::EnterSafeMode() {
+  blocks_->EnterSafeMode();
+  held_.WakeAll(HeldCalls::Wake::kEvent);  // they answer with SafeModeException
+}
+
 StatusOr<bool> Namesystem::SetSafeMode(const Caller& caller, SafeModeAction action) {
   switch (action) {
     case SafeModeAction::kGet:
       break;
     case SafeModeAction::kEnter:
       RETURN_IF_ERROR(CheckSuperuser(caller, "safemode_enter"));
-      blocks_->EnterSafeMode();
+      EnterSafeMode();
       LOG_INFO("safe mode entered by={}", caller.user.name);
-      held_.WakeAll(HeldCalls::Wake::kEvent);  // they answer with SafeModeException
       break;
     case SafeModeAction::kLeave:
     case SafeModeAction::kForceExit:

@@ -67,12 +67,17 @@ StatusOr<ResolvedPath> Namesystem::ResolveFile(const std::string& path) const {
 Status Namesystem::CheckNotInSafeMode(const std::string& doing) const {
   if (!writing()) return NotOurTurn();
   if (!InSafeMode()) return Status::Ok();
+  // Clients of a pair ask again by themselves while a new active waits for its DataNodes.
+  const bool passes = shares_log_ && !LowOnRoom() && !InManualSafeMode();
   return UnavailableError(doing + ". Name node is in safe mode.\n" + SafeModeTip(),
-                          Reason::kSafeMode);
+                          passes ? Reason::kRetriable : Reason::kSafeMode);
 }
 
 std::string Namesystem::SafeModeTip() const {
   if (!LowOnRoom()) return blocks_->SafeModeTip();
+  if (shares_log_)
+    return "Resources are low on most JournalNodes: their disks are full. Safe mode will be turned "
+           "off automatically once there is room.";
   constexpr int64_t kMiB = 1 << 20;
   return "Resources are low on NN: its disk has " + std::to_string(room_bytes_.load() / kMiB) +
          " MB of room, and dfs.namenode.resource.du.reserved keeps " +
@@ -82,6 +87,9 @@ std::string Namesystem::SafeModeTip() const {
 
 Status Namesystem::Log(proto::edits::EditOp* op, const Caller* retried) {
   if (!writing()) return NotOurTurn();
+  if (LevelOfEditKind(op->op_case()) > state_.feature_level) {
+    return FailedPreconditionError("another NameNode could not read this edit: upgrade them all");
+  }
   if (retried != nullptr && !RetryCache::Key(retried->client_id, retried->call_id).empty()) {
     op->mutable_retry()->set_client_id(retried->client_id);
     op->mutable_retry()->set_call_id(retried->call_id);

@@ -6,15 +6,26 @@
 #include "common/daemon/daemon.h"
 #include "common/grpc/transport.h"
 #include "namenode/journal/server/journalnode_server.h"
+#include "namenode/server/replace_journal.h"
 
 namespace tusk::namenode {
 namespace {
 
 constexpr char kUsage[] =
     "Usage: tusk journalnode [--config DIR] [-D key=value]...\n"
-    "Keeps the edit log of NameNodes, together with other JournalNodes. Runs until SIGTERM.\n";
+    "       tusk journalnode -replace [-force]\n"
+    "Keeps the edit log of NameNodes, together with other JournalNodes. Runs until SIGTERM.\n"
+    "  -replace         sets the journal of this stopped JournalNode aside, for a new one\n"
+    "  -replace -force  when most JournalNodes have lost their disks: makes a new quorum from\n"
+    "                   the most complete NameNode that runs, and says what may be lost\n";
 
 Status Run(const Configuration& conf, const std::vector<std::string>& words) {
+  if (!words.empty() && words[0] == "-replace") {
+    const bool force = words.size() > 1 && words[1] == "-force";
+    RETURN_IF_ERROR(RefuseWords({words.begin() + (force ? 2 : 1), words.end()}));
+    const GrpcLife grpc;
+    return force ? RebuildQuorum(conf) : ReplaceJournal(conf);
+  }
   RETURN_IF_ERROR(RefuseWords(words));
   RETURN_IF_ERROR(BeginDaemon("journalnode", conf));
   ASSIGN_OR_RETURN(const JournalnodeOptions options, JournalnodeOptions::FromConfiguration(conf));
@@ -22,7 +33,8 @@ Status Run(const Configuration& conf, const std::vector<std::string>& words) {
   ASSIGN_OR_RETURN(const auto server, JournalnodeServer::Start(options));
   LOG_INFO("JournalNode is up rpc={}:{} dir={}", options.bind.host, server->port(),
            options.edits_dir);
-  LOG_INFO("stopping signal={}", WaitForStopSignal());
+  const int signal = WaitForStopSignal();
+  LOG_INFO("stopping signal={}", signal);
   server->Stop();
   return Status::Ok();
 }

@@ -1,0 +1,82 @@
+#include "namenode/ha/peer_watch.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/base/log.h"
+#include "namenode/ha/then.h"
+
+namespace tusk::namenode {
+namespace {
+
+constexpr Duration kLookInterval = std::chrono::seconds(1);
+constexpr int kAnswersBeforeHandOver = 6;
+
+}  // namespace
+
+void PeerWatch::Start() {
+  const auto look = [this] { deps_.executor->Post(guard_.Wrap([this] { Look(); })); };
+  timer_ = deps_.timer->Every(kLookInterval, look);
+  look();
+}
+
+void PeerWatch::Stop() {
+  timer_.Cancel();
+  guard_.Stop();
+}
+
+Standing PeerWatch::Own() const {
+  const Namesystem& namesystem = *deps_.namesystem;
+  const NamesystemCounts counts = namesystem.Counts();
+  return {.cluster_id = deps_.cluster_id,
+          .leads = deps_.role->leads(),
+          .epoch = namesystem.epoch(),
+          .durable = counts.synced_txid,
+          .imaged = counts.checkpoint_txid,
+          .live_datanodes = namesystem.live_datanodes(),
+          .feature_level = kFeatureLevel,
+          .manual_safe_mode = namesystem.InManualSafeMode()};
+}
+
+void PeerWatch::Look() {
+  const Standing own = Own();
+  TxId second_image = peers_.empty() ? own.imaged : TxId(0);
+  int32_t level = own.feature_level;
+  for (size_t i = 0; i < peers_.size(); ++i) {
+    Peer* const peer = &peers_[i];
+    const Standing theirs = peer->standing.value_or(Standing());
+    second_image = std::max(second_image, theirs.imaged);
+    level = std::min(level, theirs.feature_level);
+    if (std::exchange(peer->asked, true)) continue;
+    deps_.others[i](Then<StatusOr<Standing>>(
+        deps_.executor, guard_,
+        [this, peer](const StatusOr<Standing>& answer) { Take(peer, answer); }));
+  }
+  if (!own.leads) return;
+  knew_an_active_ = true;
+  deps_.journal->PurgeUpTo(std::min(own.imaged, second_image));
+  deps_.namesystem->RaiseFeatureLevel(level);
+}
+
+void PeerWatch::Take(Peer* peer, const StatusOr<Standing>& answer) {
+  if (!answer.ok() || answer->cluster_id != deps_.cluster_id) {
+    *peer = {};
+    return;
+  }
+  peer->asked = false;
+  peer->standing = *answer;
+  // From then on the operator's commands reach us as they reach the active.
+  if (answer->leads && !std::exchange(knew_an_active_, true) && answer->manual_safe_mode) {
+    LOG_INFO("safe mode entered, as the active NameNode is in it");
+    deps_.namesystem->EnterSafeMode();
+  }
+  const int ours = deps_.namesystem->live_datanodes();
+  const bool far_more = deps_.role->leads() && answer->live_datanodes > 2 * ours;
+  peer->hears_far_more = far_more ? peer->hears_far_more + 1 : 0;
+  if (peer->hears_far_more < kAnswersBeforeHandOver) return;
+  LOG_WARN("a standby hears {} DataNodes, we hear {}: it is to take over", answer->live_datanodes,
+           ours);
+  deps_.role->BecomeStandby([](const Status&) {});
+}
+
+}  // namespace tusk::namenode

@@ -1,0 +1,101 @@
+#include "namenode/journal/quorum_reader.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/io/frame_file.h"
+
+namespace tusk::namenode {
+namespace {
+
+constexpr Duration kShunned = std::chrono::seconds(3);
+
+StatusOr<LoggedEdits> Unpack(const JournalEdits& edits, TxId after) {
+  int64_t next = after.value() + 1;
+  if (edits.before.txid > after) {
+    return DataLossError("it no longer holds edit " + std::to_string(next) + ", only those from " +
+                         std::to_string(edits.before.txid.value() + 1) +
+                         " on: an image that covers it is needed");
+  }
+  LoggedEdits logged{TxId(next)};
+  for (std::string_view frames = edits.frames; !frames.empty(); ++next) {
+    Frame frame;
+    if (!TakeFrame(&frames, &frame) || frame.number != static_cast<uint64_t>(next)) {
+      return UnavailableError("it answers what are no edits");
+    }
+    logged.Add(frame.payload);
+  }
+  if (edits.reaches_end) logged.MarkEnd();
+  return logged;
+}
+
+}  // namespace
+
+struct QuorumReader::Reading {
+  JournalReadRequest request;
+  std::vector<size_t> sources;  // not asked yet, the best one last
+  Done done;
+  Status failure;
+  size_t foreign = 0;  // journals that are of another cluster
+
+  bool purged() const { return failure.code() == Code::kDataLoss; }
+};
+
+void QuorumReader::Read(JournalReadRequest request, std::vector<size_t> sources, Done done) {
+  std::vector<size_t> rank(journals_.size());
+  {
+    MutexLock lock(mu_);
+    for (size_t i = 0; i < rank.size(); ++i) {
+      rank[i] = (i + rank.size() - preferred_) % rank.size();
+      if (clock_->Now() < shunned_until_[i]) rank[i] += rank.size();
+    }
+  }
+  std::ranges::sort(sources, [&](size_t a, size_t b) { return rank[a] > rank[b]; });
+  Status none =
+      UnavailableError("no journal has the edits behind " + std::to_string(request.after.value()));
+  AskNext(std::make_shared<Reading>(
+      Reading{std::move(request), std::move(sources), std::move(done), std::move(none)}));
+}
+
+void QuorumReader::Heard(size_t journal) {
+  MutexLock lock(mu_);
+  shunned_until_[journal] = TimePoint();
+}
+
+void QuorumReader::AskNext(const std::shared_ptr<Reading>& reading) {
+  if (reading->sources.empty()) return reading->done(reading->failure);
+  const size_t journal = reading->sources.back();
+  reading->sources.pop_back();
+  journals_[journal]->Read(reading->request, [this, reading, journal,
+                                              guard = guard_](const StatusOr<JournalEdits>& edits) {
+    guard->Wrap([&] { Take(reading, journal, edits); })();
+  });
+}
+
+void QuorumReader::Take(const std::shared_ptr<Reading>& reading, size_t journal,
+                        const StatusOr<JournalEdits>& edits) {
+  if (edits.status().code() == Code::kFailedPrecondition &&
+      ++reading->foreign > journals_.size() / 2) {
+    return reading->done(FailedPreconditionError(
+        journals_[journal]->name() + ": " + edits.status().message() +
+        "; correct dfs.namenode.shared.edits.dir or dfs.namenode.name.dir"));
+  }
+  // Damage on one journal's disk must not pass for edits that are gone.
+  StatusOr<LoggedEdits> logged = edits.ok() ? Unpack(*edits, reading->request.after)
+                                            : UnavailableError(edits.status().message());
+  const bool news = logged.ok() && !logged->empty();
+  {
+    MutexLock lock(mu_);
+    // One without news may lag: the next question goes to another.
+    preferred_ = news ? journal : (journal + 1) % journals_.size();
+    shunned_until_[journal] = edits.ok() ? TimePoint() : clock_->Now() + kShunned;
+  }
+  const bool more_exist = reading->purged() || reading->request.known > reading->request.after;
+  if (news || (logged.ok() && !more_exist)) return reading->done(std::move(logged));
+  if (!logged.ok() && !reading->purged()) {
+    reading->failure = logged.status().WithContext("journal " + journals_[journal]->name());
+  }
+  AskNext(reading);
+}
+
+}  // namespace tusk::namenode

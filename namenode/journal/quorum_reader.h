@@ -1,0 +1,54 @@
+// Reads committed edits from whichever journal of a quorum has them.
+//
+// It stays with the journal that had news last time. One that has failed is asked last until it is
+// heard of again, so that a journal that stands still costs its time limit once.
+//
+// Owns:    nothing; the peers and the clock outlive it.
+// Threads: thread-safe. One Read is under way at a time; `done` comes without a lock.
+// Fails:   kDataLoss when the edits were purged; kFailedPrecondition when most journals are of
+//          another cluster; else kUnavailable with what the last journal has said.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include "common/base/clock.h"
+#include "common/concurrent/executor.h"
+#include "common/concurrent/mutex.h"
+#include "namenode/edits/journal.h"
+#include "namenode/journal/journal_peer.h"
+
+namespace tusk::namenode {
+
+class QuorumReader {
+ public:
+  using Done = std::function<void(StatusOr<LoggedEdits>)>;
+
+  QuorumReader(const std::vector<std::unique_ptr<JournalPeer>>* journals, const Clock* clock)
+      : journals_(*journals), clock_(clock), shunned_until_(journals->size()) {}
+  ~QuorumReader() { guard_->Stop(); }
+
+  // `sources` are the indexes of the journals that may be asked. Where the request knows of edits
+  // behind `after`, an answer without any is an error.
+  void Read(JournalReadRequest request, std::vector<size_t> sources, Done done) EXCLUDES(mu_);
+  // The journal has answered somebody.
+  void Heard(size_t journal) EXCLUDES(mu_);
+
+ private:
+  struct Reading;
+
+  void AskNext(const std::shared_ptr<Reading>& reading);
+  void Take(const std::shared_ptr<Reading>& reading, size_t journal,
+            const StatusOr<JournalEdits>& edits) EXCLUDES(mu_);
+
+  const std::vector<std::unique_ptr<JournalPeer>>& journals_;
+  const Clock* const clock_;
+
+  Mutex mu_;
+  size_t preferred_ GUARDED_BY(mu_) = 0;
+  std::vector<TimePoint> shunned_until_ GUARDED_BY(mu_);
+  const std::shared_ptr<WorkGuard> guard_ = std::make_shared<WorkGuard>();  // answers outlive us
+};
+
+}  // namespace tusk::namenode

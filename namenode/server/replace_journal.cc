@@ -1,0 +1,123 @@
+#include "namenode/server/replace_journal.h"
+
+#include <cstdio>
+#include <memory>
+
+#include "common/io/env.h"
+#include "namenode/journal/server/journalnode_server.h"
+#include "namenode/link/remote_namenode.h"
+#include "namenode/server/nameservice.h"
+
+namespace tusk::namenode {
+namespace {
+
+// The new log begins so many edits further on that no image of the old one seems to fit it, not
+// even that of a NameNode which is away now and knows more.
+constexpr int64_t kTxidGap = 1'000'000'000'000;
+
+StatusOr<JournalnodeOptions> OptionsWithQuorum(const Configuration& conf) {
+  ASSIGN_OR_RETURN(JournalnodeOptions options, JournalnodeOptions::FromConfiguration(conf));
+  if (options.quorum.has_value()) return options;
+  return InvalidArgumentError("dfs.namenode.shared.edits.dir has to name the JournalNodes");
+}
+
+struct MostComplete {
+  std::string id;
+  std::unique_ptr<RemoteNamenode> namenode;
+  Standing standing;
+  uint64_t highest_epoch = 0;  // of all that have answered
+  std::string unheard;         // the ids of the others, each behind a blank
+};
+
+StatusOr<MostComplete> FindMostComplete(const Configuration& conf, const ClusterSecret& secret,
+                                        Executor* answers) {
+  ASSIGN_OR_RETURN(const auto namenodes, NamenodesOfDefaultFs(conf));
+  MostComplete best;
+  for (const Nameservice::Namenode& each : namenodes) {
+    auto namenode = std::make_unique<RemoteNamenode>(each.link, secret, Clock::Real(), answers);
+    const StatusOr<Standing> standing = namenode->AskAndWait();
+    if (!standing.ok()) {
+      best.unheard += " " + each.id;
+      continue;
+    }
+    best.highest_epoch = std::max(best.highest_epoch, standing->epoch);
+    if (best.namenode != nullptr && standing->cluster_id != best.standing.cluster_id) {
+      return FailedPreconditionError("NameNodes " + best.id + " and " + each.id +
+                                     " belong to two clusters: stop the wrong one");
+    }
+    if (best.namenode != nullptr && standing->durable <= best.standing.durable) continue;
+    best.id = each.id;
+    best.namenode = std::move(namenode);
+    best.standing = *standing;
+  }
+  if (best.namenode != nullptr) return best;
+  return UnavailableError("no NameNode answers, of" + best.unheard + ": start them first");
+}
+
+}  // namespace
+
+Status ReplaceJournal(const Configuration& conf) {
+  ASSIGN_OR_RETURN(const JournalnodeOptions options, OptionsWithQuorum(conf));
+  ASSIGN_OR_RETURN(const ClusterSecret secret, ClusterSecret::Load(options.cluster_secret_file));
+  Env* const env = Env::Posix();
+  RETURN_IF_ERROR(env->MakeDirs(options.edits_dir));
+  const auto lock = env->Lock(JoinPath(options.edits_dir, "in_use.lock"));
+  if (!lock.ok()) return lock.status().WithContext("stop this JournalNode first");
+  const QuorumConnection quorum(*options.quorum, secret);
+  if (!quorum.Survey("").MajorityIsIntact()) {
+    return FailedPreconditionError("without " + options.edits_dir +
+                                   " no majority of the JournalNodes is intact: start the others; "
+                                   "if their disks are lost, start all and add -force");
+  }
+  const std::string& name = options.quorum->journal;
+  const std::string dir = JoinPath(options.edits_dir, name);
+  if (env->Exists(dir)) {
+    // No journal can have a name with a plus in it, so the JournalNode leaves this folder alone.
+    const std::string aside = dir + "+replaced-" + std::to_string(Clock::Real()->WallMillis());
+    RETURN_IF_ERROR(env->Rename(dir, aside));
+    RETURN_IF_ERROR(env->SyncDir(options.edits_dir));
+    std::printf("The old journal lies in %s and is not needed any more.\n", aside.c_str());
+  }
+  std::printf("Start the JournalNode: the others fill %s, and then it counts.\n", dir.c_str());
+  return Status::Ok();
+}
+
+Status RebuildQuorum(const Configuration& conf) {
+  ASSIGN_OR_RETURN(const JournalnodeOptions options, OptionsWithQuorum(conf));
+  ASSIGN_OR_RETURN(const ClusterSecret secret, ClusterSecret::Load(options.cluster_secret_file));
+  ThreadPool answers("namenodes", 1);
+  ASSIGN_OR_RETURN(const MostComplete best, FindMostComplete(conf, secret, &answers));
+  const QuorumConnection quorum(*options.quorum, secret);
+  const QuorumSurvey survey = quorum.Survey(best.standing.cluster_id);
+  if (survey.MajorityIsIntact()) {
+    return FailedPreconditionError(
+        "a majority of the JournalNodes is intact and nothing is lost: run -replace without -force "
+        "where one is damaged");
+  }
+  RETURN_IF_ERROR(survey.CheckAllAreOurs());
+  const std::string kept = std::to_string(best.standing.durable.value());
+  const JournalState survivor = survey.Newest();
+  if (survivor.committed > best.standing.durable) {
+    return UnavailableError("NameNode " + best.id + " has read " + kept + " of the " +
+                            std::to_string(survivor.committed.value()) +
+                            " edits that a JournalNode still has: try again in a moment");
+  }
+  const TxId begin(best.standing.durable.value() + kTxidGap);
+  RETURN_IF_ERROR(best.namenode->BeginAgainAt(begin).WithContext("NameNode " + best.id));
+  RETURN_IF_ERROR(survey.Rebuild(begin, best.highest_epoch));
+
+  std::printf(
+      "The JournalNodes are a new quorum. It goes on from NameNode %s, which knew edits up to %s.\n"
+      "Later edits may be lost, if any were acknowledged.\n",
+      best.id.c_str(), kept.c_str());
+  if (const int64_t tail = survivor.last.txid.value() - best.standing.durable.value(); tail > 0) {
+    std::printf("A JournalNode had %s more, not known to be acknowledged.\n",
+                std::to_string(tail).c_str());
+  }
+  if (!best.unheard.empty())
+    std::printf("These did not answer and may have known more:%s.\n", best.unheard.c_str());
+  std::puts("DataNodes keep the replicas of lost files until `hdfs dfsadmin -safemode forceExit`.");
+  return Status::Ok();
+}
+
+}  // namespace tusk::namenode

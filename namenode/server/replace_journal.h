@@ -1,0 +1,19 @@
+// `tusk journalnode -replace [-force]`. Both print what they have done, and change nothing when they
+// refuse.
+#pragma once
+
+#include "common/base/status.h"
+#include "common/config/configuration.h"
+
+namespace tusk::namenode {
+
+// Sets the journal of this machine's stopped JournalNode aside, so that it begins as a new member,
+// which the active NameNode fills and admits. Refuses unless a majority is intact without it.
+Status ReplaceJournal(const Configuration& conf);
+
+// Has the NameNode that knows the most edits write them all into its image, and makes the
+// JournalNodes a new quorum whose log begins there. The other NameNodes then fetch that image by
+// themselves. Refuses while a majority is intact or a JournalNode does not answer.
+Status RebuildQuorum(const Configuration& conf);
+
+}  // namespace tusk::namenode
