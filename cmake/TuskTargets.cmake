@@ -65,7 +65,9 @@ function(tusk_test name)
   # What is tested is built as it ships; the tests' own code is compiled once and run once.
   target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)
   tusk_precompiled(${name} tests)
+  set(alone ON)  # those on real processes find free ports and let them go before they use them
   if(ARG_LABELS STREQUAL unit)
+    set(alone OFF)
     if(NOT TARGET unit_tests)
       add_custom_target(unit_tests)  # what `ctest -L unit` needs, and no more
     endif()
@@ -75,7 +77,7 @@ function(tusk_test name)
   endif()
   math(EXPR timeout "${ARG_TIMEOUT} * ${TUSK_SLOWDOWN}")
   gtest_discover_tests(
-    ${name} DISCOVERY_MODE PRE_TEST PROPERTIES LABELS "${ARG_LABELS}" TIMEOUT ${timeout}
+    ${name} DISCOVERY_MODE PRE_TEST PROPERTIES LABELS "${ARG_LABELS}" TIMEOUT ${timeout} RUN_SERIAL ${alone}
                                                ENVIRONMENT "TUSK_SLOWDOWN=${TUSK_SLOWDOWN}")
 endfunction()
 

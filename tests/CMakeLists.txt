@@ -7,6 +7,14 @@ function(tusk_shell_test name script)
   cmake_parse_arguments(ARG "" "TIMEOUT" "LABELS" ${ARGN})
   add_test(NAME ${name} COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/${script})
   math(EXPR timeout "${ARG_TIMEOUT} * ${TUSK_SLOWDOWN}")
+  if(DEFINED ENV{TUSK_DEEP} AND NOT TUSK_SANITIZE)
+    math(EXPR timeout "${timeout} * 15")
+  endif()
+  # Tests run two at a time, but one that judges figures has the machine for itself.
+  file(STRINGS ${script} judges REGEX compares_figures)
+  if(judges)
+    set_tests_properties(${name} PROPERTIES RUN_SERIAL ON)
+  endif()
   set_tests_properties(
     ${name} PROPERTIES LABELS "${ARG_LABELS}" TIMEOUT ${timeout} SKIP_RETURN_CODE 77
                        ENVIRONMENT "TUSK_BIN=${PROJECT_BINARY_DIR}/bin;TUSK_SLOWDOWN=${TUSK_SLOWDOWN}")

@@ -1,89 +1,109 @@
 #!/usr/bin/env bash
-# Two NameNodes, three JournalNodes and two DataNodes on hosts of their own, set up as docs/operations.md says
-# it. Clients change the same names while the active is killed, stands still, hands over, is cut off from
-# everything, from the journals alone, and in one direction. A judge from outside looks for an order of all calls
-# that explains every answer. With TUSK_DEEP=1 twenty times each, by 16 clients, which takes the judge long.
-# TIMEOUT: 240 s
+# Two NameNodes on hosts of their own. 16 clients change the same names, and Hadoop's Java client and PySpark work
+# beside them, while the active is killed, stands still, hands over, is cut off in three ways and has its disk filled.
+# No call may fail, and a judge from outside looks for an order of all calls that explains every answer.
+# With TUSK_DEEP=1 each fault comes twenty times, the active stands still for 30 s, and the pauses are judged.
 . "$(dirname "$0")/../lib/cluster.sh"
 . "$(dirname "$0")/../lib/hosts.sh"
+. "$(dirname "$0")/../lib/pair_on_hosts.sh"
 . "$(dirname "$0")/stock.sh"
+need_java_server
+need_python_clients
 [ -x "$compat_cache/judge" ] || skip_unless_required "the judge is not built (tests/compat/install.sh does it)"
-make_hosts 7 dns
-export HADOOP_CONF_DIR=$scratch/conf
-mkdir "$HADOOP_CONF_DIR"
-head -c 32 /dev/urandom | base64 >"$HADOOP_CONF_DIR/secret"
-chmod 600 "$HADOOP_CONF_DIR/secret"
-site core fs.defaultFS hdfs://ns1 tusk.cluster.secret.file "$HADOOP_CONF_DIR/secret"
-site hdfs dfs.nameservices ns1 dfs.ha.namenodes.ns1 nn1,nn2 \
-  dfs.namenode.rpc-address.ns1.nn1 node1:8020 dfs.namenode.rpc-address.ns1.nn2 node2:8020 \
-  dfs.namenode.http-address.ns1.nn1 node1:9870 dfs.namenode.http-address.ns1.nn2 node2:9870 \
-  dfs.namenode.shared.edits.dir 'qjournal://node3:8485;node4:8485;node5:8485/ns1' \
-  dfs.journalnode.edits.dir "$own_disk/journal" dfs.namenode.name.dir "$own_disk/name" \
-  dfs.datanode.data.dir "$own_disk/data" dfs.replication 2
+deep=${TUSK_DEEP:-0}
+start_pair_on_hosts dns dfs.namenode.resource.check.interval 200
 
-for host in node3 node4 node5; do start $host journalnode tusk journalnode; done
-journals_are_up() { local h; for h in node3 node4 node5; do grep -q "is up" "$scratch/$h/journalnode.log" || return 1; done; }
-eventually 10 journals_are_up
-on node1 tusk namenode -format >"$scratch/format.log" 2>&1 || fail "$(cat "$scratch/format.log")"
-start node1 namenode tusk namenode
-is_active() { [ "$(on node7 tusk haadmin -getServiceState "$1" 2>/dev/null)" = active ]; }
-eventually 10 is_active nn1
-on node2 tusk namenode -bootstrapStandby >"$scratch/bootstrap.log" 2>&1 || fail "$(cat "$scratch/bootstrap.log")"
-start node2 namenode tusk namenode
-for host in node6 node7; do start $host datanode tusk datanode; done
-head -c 3000000 /dev/urandom >"$scratch/file"
-copied() { on node7 tusk dfs -put -f "$scratch/file" /file 2>/dev/null; }
-eventually 20 copied
+stock_clients=()
+for kind in java spark; do
+  client env "PYSPARK_PYTHON=$compat_cache/venv/bin/python" "$compat_cache/venv/bin/python" \
+    "$(realpath "$(dirname "$0")")/ha_stock_clients.py" $kind "$scratch/over" \
+    "$HADOOP_CONF_DIR:$compat_log4j:$compat_cache/server/*" >"$scratch/$kind.log" 2>"$scratch/$kind.err" &
+  stock_clients+=($!)
+done
+for kind in java spark; do eventually 120 grep -q running "$scratch/$kind.log"; done
 
-active() { if is_active nn1; then echo 1; elif is_active nn2; then echo 2; else return 1; fi; }
-has_active() { active >/dev/null; }
-both_serve() { on node7 tusk haadmin -checkHealth nn1 && on node7 tusk haadmin -checkHealth nn2 && has_active; }
-signal() { on "$1" pkill "-$2" -x tusk-namenode; }
+# Each fault lasts until the other NameNode has taken over. $1 is the number of the active.
+other_takes_over() { eventually 20 is_active $((3 - $1)); }
+is_killed() {
+  signal "node$1" KILL namenode
+  other_takes_over "$1"
+  start "node$1" namenode tusk namenode
+}
+stands_still() {
+  signal "node$1" STOP namenode
+  sleep $((deep * 30))
+  other_takes_over "$1"
+  signal "node$1" CONT namenode
+}
+hands_over() { client tusk haadmin -failover "nn$1" "nn$((3 - $1))" >/dev/null; }
+is_cut_off() {
+  cut_off "node$1"
+  other_takes_over "$1"
+  bring_back "node$1"
+}
+reaches_no_journal() {
+  for k in 3 4 5; do on "node$1" ip route add blackhole "10.77.0.$k"; done
+  other_takes_over "$1"
+  for k in 3 4 5; do on "node$1" ip route del blackhole "10.77.0.$k"; done
+}
+hears_no_journal() {
+  for k in 3 4 5; do on "node$k" ip route add blackhole "10.77.0.$1"; done
+  other_takes_over "$1"
+  for k in 3 4 5; do on "node$k" ip route del blackhole "10.77.0.$1"; done
+}
+# So has one of the JournalNodes. The file systems shrink to what they hold, and the active stays.
+has_a_full_disk() {
+  local host full=("node$1" "node$((3 + RANDOM % 3))")
+  for host in "${full[@]}"; do eventually 10 shrink_disk "$host"; done
+  sleep 1
+  client tusk dfs -touch /while-full
+  is_active "$1" || fail "a full image disk has stopped the active"
+  for host in "${full[@]}"; do on "$host" mount -o remount,size=2g "$own_disk"; done
+}
+shrink_disk() { on "$1" mount -o "remount,size=$(($(on "$1" df -k --output=used "$own_disk" | tail -n 1)))k" "$own_disk"; }
 
-# Each: the fault, and its end. $1 is the host of the active, $2 its number.
-start_kill() { signal "$1" KILL; }
-end_kill() { start "$1" namenode tusk namenode; }
-start_freeze() { signal "$1" STOP; }
-end_freeze() { signal "$1" CONT; }
-start_failover() { on node7 tusk haadmin -failover "nn$2" "nn$((3 - $2))" >"$scratch/failover.log" 2>&1 || fail "$(cat "$scratch/failover.log")"; }
-end_failover() { :; }
-start_cut() { cut_off "$1"; }
-end_cut() { bring_back "$1"; }
-start_journals() { local k; for k in 3 4 5; do on "$1" ip route add blackhole "10.77.0.$k"; done; }
-end_journals() { local k; for k in 3 4 5; do on "$1" ip route del blackhole "10.77.0.$k"; done; }
-start_answers() { local k; for k in 3 4 5; do on "node$k" ip route add blackhole "10.77.0.$2"; done; }
-end_answers() { local k; for k in 3 4 5; do on "node$k" ip route del blackhole "10.77.0.$2"; done; }
-
-clients=$((${TUSK_DEEP:-0} * 8 + 8))
-meet() {  # FAULT WHAT
-  local number host load
-  number=$(active)
-  host=node$number
-  on node7 "$TUSK_BIN/../tests/namespace_history" --conf "$HADOOP_CONF_DIR" --clients "$clients" --seconds 4 \
+meet() {  # FAULT
+  local load what="the active ${1//_/ }"
+  rm -f "$scratch/enough" "$scratch/load.log"
+  client "$TUSK_BIN/../tests/namespace_history" --conf "$HADOOP_CONF_DIR" --clients 16 --until "$scratch/enough" \
     --out "$scratch/history" >"$scratch/load.log" 2>"$scratch/load.err" &
   load=$!
-  sleep 1
-  "start_$1" "$host" "$number"
-  sleep 4  # twice as long as a lease
-  "end_$1" "$host" "$number"
-  wait "$load" || { head -n 5 "$scratch/load.err"; fail "$2: $(tail -n 1 "$scratch/load.log")"; }
-  "$compat_cache/judge" "$scratch/history" >"$scratch/judged" || fail "$2: $(cat "$scratch/judged")"
-  echo "$2: $(tail -n 1 "$scratch/load.log"); $(cat "$scratch/judged")"
-  eventually 20 both_serve
+  eventually 20 grep -q running "$scratch/load.log"
+  sleep 0.3
+  "$1" "$(active)"
+  sleep 0.5  # the one that comes back meets clients at work
+  touch "$scratch/enough"
+  wait "$load" || { head -n 5 "$scratch/load.err"; fail "$what: $(tail -n 1 "$scratch/load.log")"; }
+  "$compat_cache/judge" "$scratch/history" >"$scratch/judged" || fail "$what: $(cat "$scratch/judged")"
+  echo "$what: $(tail -n 1 "$scratch/load.log"); $(cat "$scratch/judged")"
+  awk 'END { print $(NF - 1) }' "$scratch/load.log" >>"$scratch/$1.ms"
+  eventually 60 both_are_ready
 }
 
-for _ in $(seq $((${TUSK_DEEP:-0} * 19 + 1))); do
-  meet kill "the active is killed"
-  meet freeze "the active stands still"
-  meet failover "the active hands over"
-  meet cut "the active is cut off"
-  meet journals "the active reaches no journal"
-  meet answers "no journal's answer reaches the active"
+faults=(is_killed stands_still hands_over is_cut_off reaches_no_journal hears_no_journal has_a_full_disk)
+for _ in $(seq $((deep * 19 + 1))); do
+  for fault in "${faults[@]}"; do meet "$fault"; done
 done
+touch "$scratch/over"
+for pid in "${stock_clients[@]}"; do
+  wait "$pid" || { tail -n 60 "$scratch"/{java,spark}.err; fail "a stock client"; }
+done
+tail -q -n 1 "$scratch"/{java,spark}.log
 
-# The judge sees it when one answer is wrong; soon, when it is one of the first.
-sort -n -k 3,3 "$scratch/history" |
-  awk '$4 == "stat" && $7 > 0 && !done { $7 = ($7 + 1) % 512; done = 1 } { print }' >"$scratch/wrong"
-if "$compat_cache/judge" "$scratch/wrong" >"$scratch/judged"; then fail "the judge takes a wrong answer for right"; fi
-expect_contains "$(cat "$scratch/judged")" "no order of calls explains"
-on node7 tusk dfs -cat /file | cmp - "$scratch/file"
+# The judge sees it when one answer is a permission that nobody has ever set.
+awk 'NR > 100 && $4 == "stat" && !done { $7 = 512; done = 1 } { print }' "$scratch/history" >"$scratch/wrong"
+expect_contains "$("$compat_cache/judge" "$scratch/wrong" || true)" "no order of calls explains"
+# And when a read goes back behind a rename that was acknowledged before it began.
+printf '%s\n' "0 1 2 mkdir 0 0 7 ok" "0 3 4 rename 0 1 0 ok" "1 5 6 stat 0 0 7 ok" \
+  "0 7 8 list -1 7$(printf ' -1%.0s' $(seq 98))" >"$scratch/wrong"
+expect_contains "$("$compat_cache/judge" "$scratch/wrong" || true)" "no order of calls explains"
+grep -v stat "$scratch/wrong" | "$compat_cache/judge" /dev/stdin >/dev/null
+
+if [ "$deep" = 1 ] && compares_figures; then
+  median() { sort -n "$scratch/$1.ms" | sed -n 11p; }
+  worst() { sort -n "$scratch/$1.ms" | tail -n 1; }
+  for fault in "${faults[@]}"; do echo "${fault//_/ }: median $(median "$fault") ms, worst $(worst "$fault") ms"; done
+  (($(median is_killed) <= 500 && $(worst is_killed) <= 1500)) || fail "the pause after kill -9 is too long"
+  (($(median hands_over) <= 100)) || fail "the pause of a planned change is too long"
+  for fault in "${faults[@]}"; do (($(median "$fault") <= 3000)) || fail "the pause is too long: $fault"; done
+fi

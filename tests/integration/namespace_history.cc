@@ -1,11 +1,14 @@
 // Clients that change the same hundred names as fast as they can, and a record of what each of them
 // asked, when, and what it was told: tests/compat/judge says whether one order explains it all.
 //
-//   namespace_history --conf DIR --clients N --seconds S --out FILE
+//   namespace_history --conf DIR --clients N --until FILE --out FILE
+//
+// It says "running" once the clients work, and ends when the file of --until is there.
 //
 // Names are directories; what a name stands for is its permission, which a rename takes along. After
-// every 1,000 calls all pause, and the names are listed: a stretch can be judged by itself. Exit code
-// 1 when a call neither happened nor was refused: with two NameNodes none may fail.
+// every 50,000 calls all pause, and the names are listed: a stretch can be judged by itself. Within a
+// stretch renames stay in groups of five names, drawn anew each time, which the judge takes one by one.
+// Exit code 1 when a call neither happened nor was refused: with two NameNodes none may fail.
 #include <algorithm>
 #include <array>
 #include <atomic>
@@ -13,7 +16,9 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <filesystem>
 #include <fstream>
+#include <numeric>
 #include <string>
 #include <thread>
 #include <vector>
@@ -31,8 +36,12 @@ using tusk::Status;
 using tusk::TimePoint;
 
 constexpr int kNames = 100;
-constexpr int kCallsOfStretch = 1'000;
+constexpr int kCallsOfStretch = 50'000;
+constexpr int kNamesOfGroup = 5;
 constexpr char kFolder[] = "/history";
+
+// All names; each kNamesOfGroup in a row are a group.
+using Grouping = std::array<int, kNames>;
 
 std::string PathOf(int name) {
   return std::string(kFolder) + "/" + std::to_string(100 + name);
@@ -47,8 +56,8 @@ class Client {
   Client(std::shared_ptr<FileSystem> fs, int number)
       : fs_(std::move(fs)), number_(number), random_(tusk::SecureRandomSeed()) {}
 
-  void RunStretch(int calls) {
-    for (; calls > 0; --calls) OneCall();
+  void RunStretch(int calls, const Grouping& names, const std::atomic<bool>& enough) {
+    for (; calls > 0 && !enough; --calls) OneCall(names);
   }
 
   // Lists all names, while nobody else does anything.
@@ -80,14 +89,16 @@ class Client {
            " ";
   }
 
-  void OneCall() {
+  void OneCall(const Grouping& names) {
     if (!to_look_at_.empty()) {
       const int name = to_look_at_.back();
       to_look_at_.pop_back();
       return Look(name);
     }
-    const int a = static_cast<int>(random_.Below(kNames));
-    const int b = (a + 1 + static_cast<int>(random_.Below(kNames - 1))) % kNames;
+    const size_t place = random_.Below(kNames);
+    const size_t group = place - place % kNamesOfGroup;
+    const int a = names[place];
+    const int b = names[group + (place + 1 + random_.Below(kNamesOfGroup - 1)) % kNamesOfGroup];
     const auto permission = static_cast<uint16_t>(random_.Below(01000));
     const int64_t begin = Now();
     to_look_at_ = {a};
@@ -146,12 +157,11 @@ class Client {
   std::vector<int64_t> changes_;
 };
 
-// The longest time in which nobody's change was acknowledged, but for the pauses between stretches.
+// The longest time in which nobody's change was acknowledged, the pauses between stretches included.
 int64_t LongestGap(std::vector<Client>* clients) {
   std::vector<int64_t> all;
   for (Client& client : *clients) {
     all.insert(all.end(), client.changes().begin(), client.changes().end());
-    client.changes().clear();
   }
   std::sort(all.begin(), all.end());
   int64_t longest = 0;
@@ -165,11 +175,11 @@ int main(int argc, char** argv) {
   std::string conf;
   std::string out;
   int count = 16;
-  int seconds = 5;
+  std::string until;
   for (int i = 1; i + 1 < argc; i += 2) {
     if (std::strcmp(argv[i], "--conf") == 0) conf = argv[i + 1];
     if (std::strcmp(argv[i], "--clients") == 0) count = std::atoi(argv[i + 1]);
-    if (std::strcmp(argv[i], "--seconds") == 0) seconds = std::atoi(argv[i + 1]);
+    if (std::strcmp(argv[i], "--until") == 0) until = argv[i + 1];
     if (std::strcmp(argv[i], "--out") == 0) out = argv[i + 1];
   }
   auto configuration = tusk::Configuration::Load(conf);
@@ -192,31 +202,38 @@ int main(int argc, char** argv) {
   }
 
   std::ofstream file(out);
-  const TimePoint end = tusk::Clock::Real()->Now() + std::chrono::seconds(seconds);
+  std::atomic<bool> enough = false;
+  tusk::Random random(tusk::SecureRandomSeed());
+  Grouping names;
+  std::iota(names.begin(), names.end(), 0);
   bool failed = false;
   bool over = false;
-  int64_t longest_gap = 0;
   const auto between = [&]() noexcept {
     failed = failed || !clients.back().List().ok();
     for (Client& client : clients) file << client.TakeText();
-    longest_gap = std::max(longest_gap, LongestGap(&clients));
-    over = failed || tusk::Clock::Real()->Now() >= end;
+    for (size_t i = 1; i < names.size(); ++i) std::swap(names[i], names[random.Below(i + 1)]);
+    over = failed || enough;
   };
   std::barrier pause(count, between);
   std::vector<std::thread> threads;
   for (Client& client : clients) {
     threads.emplace_back([&] {
       while (!over) {
-        client.RunStretch(kCallsOfStretch / count);
+        client.RunStretch(kCallsOfStretch / count, names, enough);
         pause.arrive_and_wait();
       }
     });
   }
+  std::puts("running");
+  std::fflush(stdout);
+  while (!std::filesystem::exists(until))
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  enough = true;
   for (std::thread& thread : threads) thread.join();
   file.close();
   int failures = 0;
   for (const Client& client : clients) failures += client.failures();
   std::printf("%d calls failed, longest time without an acknowledged change %lld ms\n", failures,
-              static_cast<long long>(longest_gap / 1'000'000));
+              static_cast<long long>(LongestGap(&clients) / 1'000'000));
   return failed || !file || failures > 0 ? 1 : 0;
 }

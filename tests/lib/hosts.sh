@@ -70,7 +70,7 @@ start() {  # HOST NAME COMMAND...
 
 cut_off() { wire link set "port${1#node}" down; }
 bring_back() { wire link set "port${1#node}" up; }
-lose() { kill -9 "${!1}"; }
+lose() { [ -n "${!1:-}" ] && kill -9 "${!1}" && unset "$1"; }
 
 # Writes $HADOOP_CONF_DIR/FILE-site.xml.
 site() {  # FILE KEY VALUE...
@@ -81,6 +81,9 @@ site() {  # FILE KEY VALUE...
 }
 
 end_hosts() {
+  local k
+  # A command that the test has left running in the background would keep them alive.
+  for k in $(seq "$hosts"); do lose "node$k" 2>/dev/null || true; done
   [ "$hosts" = 0 ] || exec 7>&-
   hosts=0
 }

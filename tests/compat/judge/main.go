@@ -58,8 +58,6 @@ func apply(before interface{}, input interface{}, output interface{}) (bool, int
 		}
 	case "stat":
 		return out.unknown || now[in.a] == out.value, now
-	case "list":
-		return out.unknown || now == out.all, now
 	}
 	return out.unknown || done == out.done, next
 }
@@ -101,10 +99,44 @@ func parse(line string, never int64) (porcupine.Operation, error) {
 	}, nil
 }
 
+// Cuts a stretch into the calls of names that no rename joins. It is linearizable when each part is,
+// and the search, which doubles with each call that is under way, stays short. The list counts as a
+// look at each name, as nothing else happens meanwhile.
+func independentParts(stretch []porcupine.Operation) [][]porcupine.Operation {
+	var partOf [names]int
+	for name := range partOf {
+		partOf[name] = name
+	}
+	for _, operation := range stretch {
+		if in := operation.Input.(call); in.kind == "rename" || in.kind == "replace" {
+			from, to := partOf[in.a], partOf[in.b]
+			for name := range partOf {
+				if partOf[name] == from {
+					partOf[name] = to
+				}
+			}
+		}
+	}
+	parts := make([][]porcupine.Operation, names)
+	for _, operation := range stretch {
+		if in := operation.Input.(call); in.kind != "list" {
+			parts[partOf[in.a]] = append(parts[partOf[in.a]], operation)
+			continue
+		}
+		for name, value := range operation.Output.(answer).all {
+			look := operation
+			look.Input, look.Output = call{kind: "stat", a: name}, answer{value: value}
+			parts[partOf[name]] = append(parts[partOf[name]], look)
+		}
+	}
+	return parts
+}
+
 func check(begin state, stretch []porcupine.Operation) porcupine.CheckResult {
 	return porcupine.CheckOperationsTimeout(porcupine.Model{
-		Init: func() interface{} { return begin },
-		Step: apply,
+		Init:      func() interface{} { return begin },
+		Step:      apply,
+		Partition: independentParts,
 	}, stretch, patience)
 }
 
