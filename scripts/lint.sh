@@ -49,7 +49,7 @@ mapfile -t shell < <(newer '*.sh' '^#!.*sh$')
 mapfile -t sources < <(printf '%s\n' "${python[@]}" | grep -vE '^$|^tests/' || true)
 lint ruff check --quiet --line-length 120 -- "${python[@]}"
 export MYPYPATH=bench
-lint mypy --disallow-untyped-defs --ignore-missing-imports --follow-imports=silent --no-error-summary \
+lint mypy --explicit-package-bases --disallow-untyped-defs --ignore-missing-imports --follow-imports=silent --no-error-summary \
   --cache-dir "$tools/mypy" -- "${sources[@]}"
 # What tests/lib sets and reads is not seen from a single file.
 lint shellcheck --severity=warning --exclude=SC2154,SC2034 --external-sources -- "${shell[@]}"

@@ -30,8 +30,9 @@ class Cluster:
     `settings` are configuration keys, for the daemons and for every client alike.
     """
 
-    def __init__(self, bench, workers=3, settings=None):
+    def __init__(self, bench, workers=3, settings=None, ha=False):
         self.bench = bench
+        self.ha = ha
         self.workers = workers
         self.settings = settings or {}
         self.dir = bench.new_folder("cluster")
@@ -43,7 +44,7 @@ class Cluster:
         self.base_port = free_base_port(self.bench.base_port)
         keys = [word for key, value in self.settings.items() for word in ("-D", f"{key}={value}")]
         run([self.tusk_program, "cluster", "start", "--dir", self.dir, "--workers", self.workers,
-             "--base-port", self.base_port, *keys])
+             "--base-port", self.base_port, *keys, *["--ha"] * self.ha])
         return self
 
     def __exit__(self, *_):

@@ -93,15 +93,19 @@ class LoadClient {
         .body = std::make_shared<const std::string>(Body(next_)),
         .call_id = client_.NextCallId(),
     };
+    sent_ = tusk::Clock::Real()->Now();
     client_.Start(options_->server, {.user = options_->user}, request,
                   [this](tusk::StatusOr<std::string> answer) {
                     const tusk::Status checked =
                         answer.ok() ? Check(*answer) : std::move(answer).status();
                     if (!checked.ok()) return progress_->ClientIsDone(checked);
+                    longest_ = std::max(longest_, tusk::Clock::Real()->Now() - sent_);
                     ++next_;
                     Next();
                   });
   }
+
+  tusk::Duration longest() const { return longest_; }
 
  private:
   std::string Path(int64_t file) const { return folder_ + "/file" + std::to_string(file); }
@@ -171,6 +175,8 @@ class LoadClient {
   const int64_t calls_;
   Progress* const progress_;
   int64_t next_ = 0;  // on the RPC client's thread once that runs
+  tusk::TimePoint sent_;
+  tusk::Duration longest_{0};
   tusk::RpcClient client_;
 };
 
@@ -189,11 +195,13 @@ tusk::Status Run(Options options) {
   const double seconds = tusk::ToSeconds(tusk::Clock::Real()->Now() - begin);
   const int64_t cpu = CpuOf(options.pid) - cpu_before;
   const auto calls = static_cast<double>(each * options.clients);
+  tusk::Duration longest{0};
+  for (const auto& client : clients) longest = std::max(longest, client->longest());
   std::printf(
       "{\"operation\":\"%s\",\"clients\":%d,\"calls\":%.0f,\"seconds\":%.4f,"
-      "\"calls_per_s\":%.0f,\"server_cpu_us\":%.3f}\n",
+      "\"calls_per_s\":%.0f,\"server_cpu_us\":%.3f,\"longest_s\":%.4f}\n",
       options.operation.c_str(), options.clients, calls, seconds, calls / seconds,
-      static_cast<double>(cpu) / 1000 / calls);
+      static_cast<double>(cpu) / 1000 / calls, tusk::ToSeconds(longest));
   return tusk::Status::Ok();
 }
 
