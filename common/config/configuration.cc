@@ -116,7 +116,8 @@ std::string Configuration::FindConfDir(const std::string& config_dir) {
     const char* const dir = std::getenv(variable);
     if (dir != nullptr && *dir != '\0') return dir;
   }
-  return {};
+  // The Debian package's. A folder that a purge left behind has no site file.
+  return ::access("/etc/tusk/core-site.xml", F_OK) == 0 ? "/etc/tusk" : "";
 }
 
 StatusOr<Configuration> Configuration::LoadDefault(const std::string& config_dir) {

@@ -104,6 +104,10 @@ TEST(MetricsTest, TheProcessBeanKnowsThisProcess) {
   const auto beans = registry.Read();
   ASSERT_EQ(beans.size(), 1u);
   for (const MetricSample& sample : beans[0].attributes) {
+    if (sample.name == "TuskVersion") {
+      EXPECT_NE(std::get<std::string>(sample.value), "");
+      continue;
+    }
     const double value = std::holds_alternative<double>(sample.value)
                              ? std::get<double>(sample.value)
                              : static_cast<double>(std::get<int64_t>(sample.value));

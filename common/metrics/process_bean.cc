@@ -6,6 +6,8 @@
 #include <fstream>
 #include <string>
 
+#include "common/base/clock.h"
+#include "common/base/installation.h"
 #include "common/metrics/registry.h"
 
 namespace tusk {
@@ -55,6 +57,12 @@ MetricsBean AddProcessBean(MetricsRegistry* registry, const std::string& service
   bean.AddCounter("CpuSeconds", "User and system CPU time", [] { return CpuSeconds(); });
   bean.AddGauge("OpenFileDescriptors", "Open file descriptors", [] { return OpenDescriptors(); });
   bean.AddGauge("ProcessId", "Process id", [] { return static_cast<int64_t>(::getpid()); });
+  // `tusk doctor` compares these between the machines of a cluster.
+  bean.AddText("TuskVersion", [version = InstalledVersion()] { return version; });
+  bean.AddGauge("CurrentTimeMillis", "The machine's clock, ms since 1970",
+                [] { return Clock::Real()->WallMillis(); });
+  bean.AddGauge("MaxFileDescriptors", "Limit of open file descriptors",
+                [] { return static_cast<int64_t>(::sysconf(_SC_OPEN_MAX)); });
   return bean;
 }
 
