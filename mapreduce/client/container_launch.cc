@@ -39,6 +39,11 @@ std::string QuoteArgument(const std::string& argument) {
 yarnlite::ContainerLaunchContext MakeLaunchContext(const ProgramLaunch& launch) {
   yarnlite::ContainerLaunchContext context;
   std::string command = "exec ./" + QuoteArgument(launch.program);
+  if (launch.resources.contains(kLibraryFolder)) {
+    // Libraries of others lie in a folder below, so a task's child processes keep the system's.
+    command = std::string("LD_LIBRARY_PATH=\"$PWD/") + kLibraryFolder +
+              "${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}\" " + command;
+  }
   for (const std::string& arg : launch.args) command += " " + QuoteArgument(arg);
   command += " 1><LOG_DIR>/stdout 2><LOG_DIR>/stderr";
   context.commands = {command};

@@ -35,6 +35,14 @@ inline constexpr int kDriverLostExitCode = 75;
 inline constexpr char kJobConfiguration[] = "job.xml";
 inline constexpr char kApplicationSecret[] = "tusk.application.secret";
 
+// The folder with the program's libtusk among the localized files (program_library.h).
+inline constexpr char kLibraryFolder[] = ".tusk-library";
+
+// What libtusk carries in its file, so that a submitter sees whether they understand each other.
+// Raise the number when an older library can no longer follow what this header describes, or talk
+// to the submitter and the daemons. A library without the stamp speaks protocol 1.
+[[gnu::used]] inline constexpr char kProtocolStamp[] = "tusk-job-protocol:1;";
+
 struct ProgramLaunch {
   std::string role;
   std::string program;  // link name of the program's file

@@ -93,6 +93,7 @@ Status JobClient::CheckValues(const Configuration& configuration) const {
 StatusOr<yarnlite::ApplicationId> JobClient::Submit(const JobSubmission& submission) {
   const Configuration& configuration = submission.configuration;
   RETURN_IF_ERROR(CheckProgram(submission.program));
+  ASSIGN_OR_RETURN(const ProgramLibrary library, FindProgramLibrary(submission.program));
   RETURN_IF_ERROR(CheckValues(configuration));
   ASSIGN_OR_RETURN(const std::string mode, configuration.Get(keys::kJobMode));
   if (mode != "disk" && mode != "memory") {
@@ -109,7 +110,7 @@ StatusOr<yarnlite::ApplicationId> JobClient::Submit(const JobSubmission& submiss
   launch.secret = SecureRandomBytes(kSecretBytes);
   const std::string directory = staging_.ApplicationDirectory(launch.user, application.id);
   RETURN_IF_ERROR(staging_.Prepare(directory));
-  const Status submitted = StageAndSubmit(submission, application.id, directory, &launch);
+  const Status submitted = StageAndSubmit(submission, application.id, directory, library, &launch);
   if (submitted.ok()) {
     const Status cleaned =
         staging_.RemoveOld(launch.user, Clock::Real()->WallMillis(),
@@ -122,10 +123,12 @@ StatusOr<yarnlite::ApplicationId> JobClient::Submit(const JobSubmission& submiss
 }
 
 Status JobClient::StageAndSubmit(const JobSubmission& submission, const yarnlite::ApplicationId& id,
-                                 const std::string& directory, ProgramLaunch* to_launch) {
+                                 const std::string& directory, const ProgramLibrary& library,
+                                 ProgramLaunch* to_launch) {
   const Configuration& configuration = submission.configuration;
   ProgramLaunch& launch = *to_launch;
   ASSIGN_OR_RETURN(launch.resources[launch.program], staging_.PutProgram(submission.program));
+  ASSIGN_OR_RETURN(launch.resources[kLibraryFolder], staging_.PutLibrary(library));
   ASSIGN_OR_RETURN(launch.resources[kJobConfiguration],
                    staging_.PutBytes(directory, kJobConfiguration, configuration.ToXml()));
   for (const auto& [name, path] : submission.files) {

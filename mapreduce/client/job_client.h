@@ -71,7 +71,8 @@ class JobClient {
                          const yarnlite::Resource& maximum) const;
   // Into `directory`, which the caller has made and removes again when this fails.
   Status StageAndSubmit(const JobSubmission& submission, const yarnlite::ApplicationId& id,
-                        const std::string& directory, ProgramLaunch* to_launch);
+                        const std::string& directory, const ProgramLibrary& library,
+                        ProgramLaunch* to_launch);
   void CleanStaging(const yarnlite::ApplicationReport& report);
   // For Staging::RemoveOld.
   std::optional<bool> IsOver(const std::string& application_id);

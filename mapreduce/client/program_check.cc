@@ -1,15 +1,21 @@
 #include "mapreduce/client/program_check.h"
 
+#include <elf.h>
 #include <fcntl.h>
+#include <fmt/core.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/utsname.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
+#include <functional>
 #include <string_view>
 
+#include "common/process/search_path.h"
+#include "mapreduce/client/container_launch.h"
 #include "mapreduce/engine/plan/program_stamp.h"
 
 namespace tusk::mapreduce {
@@ -17,10 +23,57 @@ namespace {
 
 constexpr std::string_view kElf = "\177ELF";
 
-// "tusk-program-interface:", without the number.
-std::string_view StampName() {
-  const std::string_view stamp = kProgramStamp;
-  return stamp.substr(0, stamp.find(':') + 1);
+// Returns the number that `bytes` have in a stamp of the form of `ours`, "name:number;", or "".
+std::string StampNumber(std::string_view bytes, std::string_view ours) {
+  constexpr size_t kMostDigits = 9;
+  const std::string_view name = ours.substr(0, ours.find(':') + 1);
+  const void* const found = ::memmem(bytes.data(), bytes.size(), name.data(), name.size());
+  if (found == nullptr) return "";
+  const auto at = static_cast<size_t>(static_cast<const char*>(found) - bytes.data());
+  const std::string_view rest = bytes.substr(at + name.size(), kMostDigits);
+  return std::string(rest.substr(0, rest.find_first_not_of("0123456789")));
+}
+
+// Calls `look` with the contents of the file, which are mapped for that time.
+Status WithBytes(const std::string& path, const std::function<Status(std::string_view)>& look) {
+  const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (fd < 0) {
+    return PermissionDeniedError("program " + path + " cannot be read: " + std::strerror(errno));
+  }
+  struct stat info{};
+  void* bytes = MAP_FAILED;
+  if (::fstat(fd, &info) == 0 && info.st_size > 0) {
+    bytes = ::mmap(nullptr, static_cast<size_t>(info.st_size), PROT_READ, MAP_PRIVATE, fd, 0);
+  }
+  ::close(fd);
+  if (bytes == MAP_FAILED) return look("");
+  const auto size = static_cast<size_t>(info.st_size);
+  const Status status = look({static_cast<const char*>(bytes), size});
+  ::munmap(bytes, size);
+  return status;
+}
+
+// Compares the processor in an ELF header with that in our own.
+Status CheckProcessor(const std::string& path, std::string_view bytes) {
+  const auto processor = [](std::string_view elf) {
+    return elf.substr(std::min(elf.size(), offsetof(Elf64_Ehdr, e_machine)), sizeof(Elf64_Half));
+  };
+  return WithBytes("/proc/self/exe", [&](std::string_view own) {
+    if (processor(bytes) == processor(own)) return Status::Ok();
+    utsname system{};
+    ::uname(&system);
+    return FailedPreconditionError(
+        "program " + path + " was built for another processor: build it for " + system.machine);
+  });
+}
+
+Status SourceCodeError(const std::string& path) {
+  const bool compiler = !FindOnPath("c++").empty() || !FindOnPath("clang++").empty();
+  return InvalidArgumentError(
+      "program " + path + " is source code" +
+      (compiler ? ": "
+                : ", and this machine has no C++ compiler: apt-get install g++ cmake make, then ") +
+      "build it with CMake and find_package(Tusk), and run the result");
 }
 
 Status CheckBytes(const std::string& path, std::string_view bytes) {
@@ -32,17 +85,8 @@ Status CheckBytes(const std::string& path, std::string_view bytes) {
                                 " is a script: run it with tusk mapred streaming -mapper " + path);
   }
   if (!bytes.starts_with(kElf)) return InvalidArgumentError(not_ours);
-  const std::string_view ours = kProgramStamp;
-  if (bytes.find(ours) != std::string_view::npos) return Status::Ok();
-  const size_t other = bytes.find(StampName());
-  if (other == std::string_view::npos) return InvalidArgumentError(not_ours);
-  const std::string_view stamp =
-      bytes.substr(other, std::string_view(bytes).find(';', other) - other);
-  return FailedPreconditionError(
-      "program " + path + " was built against another version of Tusk (interface " +
-      std::string(stamp.substr(StampName().size())) + ", this is " +
-      std::string(ours.substr(StampName().size(), ours.size() - StampName().size() - 1)) +
-      "): build it again");
+  if (StampNumber(bytes, kProgramStamp).empty()) return InvalidArgumentError(not_ours);
+  return CheckProcessor(path, bytes);
 }
 
 }  // namespace
@@ -59,24 +103,37 @@ Status CheckProgram(const std::string& path) {
     return UnimplementedError("program " + path +
                               ": jobs in shared objects are not supported yet; link an executable");
   }
+  if (path.ends_with(".cc") || path.ends_with(".cpp") || path.ends_with(".cxx")) {
+    return SourceCodeError(path);
+  }
   if (::access(path.c_str(), X_OK) != 0) {
     return PermissionDeniedError("program " + path + " is not executable: chmod +x it");
   }
-  const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (fd < 0) {
-    return PermissionDeniedError("program " + path + " cannot be read: " + std::strerror(errno));
-  }
-  struct stat info{};
-  void* bytes = MAP_FAILED;
-  if (::fstat(fd, &info) == 0 && info.st_size > 0) {
-    bytes = ::mmap(nullptr, static_cast<size_t>(info.st_size), PROT_READ, MAP_PRIVATE, fd, 0);
-  }
-  ::close(fd);
-  if (bytes == MAP_FAILED) return CheckBytes(path, "");
-  const auto size = static_cast<size_t>(info.st_size);
-  const Status status = CheckBytes(path, {static_cast<const char*>(bytes), size});
-  ::munmap(bytes, size);
-  return status;
+  return WithBytes(path, [&](std::string_view bytes) { return CheckBytes(path, bytes); });
+}
+
+Status CheckLibrary(const std::string& program, const std::string& library) {
+  std::string wanted;
+  RETURN_IF_ERROR(WithBytes(program, [&](std::string_view bytes) {
+    wanted = StampNumber(bytes, kProgramStamp);
+    return Status::Ok();
+  }));
+  return WithBytes(library, [&](std::string_view bytes) {
+    if (const std::string offered = StampNumber(bytes, kProgramStamp); offered != wanted) {
+      return FailedPreconditionError(
+          fmt::format("program {} was built against another version of Tusk (interface {}, this is "
+                      "{} in {}): build it again",
+                      program, wanted, offered, library));
+    }
+    std::string spoken = StampNumber(bytes, kProtocolStamp);
+    if (spoken.empty()) spoken = "1";
+    const std::string ours = StampNumber(kProtocolStamp, kProtocolStamp);
+    if (spoken == ours) return Status::Ok();
+    return FailedPreconditionError(
+        fmt::format("program {} brings {}, which speaks job protocol {} while this Tusk speaks {}: "
+                    "build it again against this Tusk",
+                    program, library, spoken, ours));
+  });
 }
 
 }  // namespace tusk::mapreduce

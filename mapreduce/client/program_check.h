@@ -9,9 +9,12 @@
 
 namespace tusk::mapreduce {
 
-// kNotFound, kInvalidArgument (a folder, not linked to libtusk), kPermissionDenied (not
-// executable), kFailedPrecondition (built against another version), kUnimplemented (a shared
-// object).
+// kNotFound, kInvalidArgument (a folder, source code, not linked to libtusk), kPermissionDenied (not
+// executable), kFailedPrecondition (built for another processor), kUnimplemented (a shared object).
 Status CheckProgram(const std::string& path);
+
+// kFailedPrecondition when the libtusk.so at `library` has another interface than `program` was
+// built against, or speaks another protocol than this submitter. Other differences do not matter.
+Status CheckLibrary(const std::string& program, const std::string& library);
 
 }  // namespace tusk::mapreduce

@@ -23,6 +23,10 @@ class ProgramCheckTest : public testing::Test {
     ::chmod(path.c_str(), mode);
     return path;
   }
+  std::string Library(const std::string& bytes) {
+    std::ofstream(dir_.File("libtusk.so")) << bytes;
+    return dir_.File("libtusk.so");
+  }
   TempDir dir_;
 };
 
@@ -31,10 +35,18 @@ TEST_F(ProgramCheckTest, AProgramBuiltAgainstTheseHeadersMayRun) {
 }
 
 TEST_F(ProgramCheckTest, AnotherInterfaceIsNamed) {
-  const Status status = CheckProgram(Program("\177ELF...tusk-program-interface:77;..."));
+  const Status status =
+      CheckLibrary(Program("\177ELF...tusk-program-interface:77;..."), Library(kProgramStamp));
   EXPECT_EQ(status.code(), Code::kFailedPrecondition);
   EXPECT_THAT(status.message(), HasSubstr("another version of Tusk (interface 77, this is "));
   EXPECT_THAT(status.message(), HasSubstr("build it again"));
+}
+
+TEST_F(ProgramCheckTest, AnyInterfaceRunsWithItsOwnLibraryUnlessTheProtocolDiffers) {
+  const std::string stamp = "tusk-program-interface:77;";
+  EXPECT_OK(CheckLibrary(Program(stamp), Library(stamp)));
+  EXPECT_THAT(CheckLibrary(Program(stamp), Library(stamp + "tusk-job-protocol:99;")),
+              MessageContains("speaks job protocol 99 while"));
 }
 
 TEST_F(ProgramCheckTest, WhatIsNotLinkedToLibtuskIsRefused) {

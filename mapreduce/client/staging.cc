@@ -12,6 +12,7 @@
 #include "common/base/clock.h"
 #include "common/base/random.h"
 #include "common/config/mapred_keys.h"
+#include "common/process/child_process.h"
 #include "mapreduce/engine/plan/code_registry.h"
 
 namespace tusk::mapreduce {
@@ -20,6 +21,8 @@ namespace {
 constexpr FsPermission kPrivateDirectory{0700};
 constexpr FsPermission kSharedDirectory{01777};
 constexpr size_t kCopyBytes = 1 << 20;
+// A library stays in one block even where a lesson has made blocks small.
+constexpr int64_t kLibraryBlockBytes = 64 << 20;
 constexpr int64_t kHourMs = 3'600'000;
 constexpr int64_t kKeptMs = 7 * 24 * kHourMs;
 constexpr char kReport[] = "report";
@@ -80,17 +83,45 @@ StatusOr<yarnlite::LocalResource> Staging::Describe(const std::string& path) con
 Status Staging::Upload(const std::string& local_path, const std::string& path) {
   const int fd = ::open(local_path.c_str(), O_RDONLY | O_CLOEXEC);
   if (fd < 0) return NotFoundError("cannot open " + local_path + ": " + std::strerror(errno));
+  const Status copied = Copy(fd, local_path, path, {.overwrite = true});
+  ::close(fd);
+  return copied;
+}
+
+Status Staging::UploadArchive(const ProgramLibrary& library, const std::string& path) {
+  SpawnOptions options;
+  // Some installers make an installation of links into their cache, hence --dereference.
+  options.argv = {"tar", "--dereference", "-cf", "-", "--"};
+  options.argv.insert(options.argv.end(), library.files.begin(), library.files.end());
+  options.environment.emplace();  // The user's TAR_OPTIONS are not meant for this.
+  options.directory = library.folder;
+  options.stdout_to = Stdio::Pipe();
+  options.stderr_to = Stdio::Null();
+  ASSIGN_OR_RETURN(const auto tar, ChildProcess::Spawn(std::move(options)));
+  RETURN_IF_ERROR(
+      Copy(tar->stdout_pipe(), library.folder, path, {.block_size = kLibraryBlockBytes}));
+  // Exit code 1 says that a file's times changed, as they do when another hard link is made.
+  if (const ExitStatus ended = tar->Wait(); ended.ShellCode() > 1) {
+    return InternalError("tar cannot pack " + library.folder + ": " + ended.ToString());
+  }
+  // An upgrade in between would leave a mixture of two versions under the name of the first.
+  ASSIGN_OR_RETURN(const ProgramLibrary after, ReadLibrary(library.folder));
+  if (after.hash == library.hash) return Status::Ok();
+  return UnavailableError(library.folder + " changed while it was uploaded: submit the job again");
+}
+
+Status Staging::Copy(int fd, const std::string& source, const std::string& path,
+                     const CreateOptions& options) {
   Status status;
-  auto writer = file_system_->Create(path, {.overwrite = true});
+  auto writer = file_system_->Create(path, options);
   std::string buffer(kCopyBytes, '\0');
   while (writer.ok() && status.ok()) {
     const ssize_t got = ::read(fd, buffer.data(), buffer.size());
     if (got < 0 && errno == EINTR) continue;
-    if (got < 0) status = InternalError("cannot read " + local_path + ": " + std::strerror(errno));
+    if (got < 0) status = InternalError("cannot read " + source + ": " + std::strerror(errno));
     if (got <= 0) break;
     status = (*writer)->Write({buffer.data(), static_cast<size_t>(got)});
   }
-  ::close(fd);
   RETURN_IF_ERROR(writer.status());
   RETURN_IF_ERROR(status);
   return (*writer)->Close();
@@ -100,14 +131,32 @@ StatusOr<yarnlite::LocalResource> Staging::PutProgram(const std::string& local_p
   ASSIGN_OR_RETURN(const std::string hash, ContentHash(local_path));
   std::error_code error;
   const auto length = static_cast<int64_t>(std::filesystem::file_size(local_path, error));
+  return PutOnce(hash, BaseName(local_path), length,
+                 [&](const std::string& path) { return Upload(local_path, path); });
+}
+
+StatusOr<yarnlite::LocalResource> Staging::PutLibrary(const ProgramLibrary& library) {
+  const auto upload = [&](const std::string& path) { return UploadArchive(library, path); };
+  ASSIGN_OR_RETURN(yarnlite::LocalResource resource,
+                   PutOnce(library.hash, "libtusk.tar", std::nullopt, upload));
+  resource.type = yarnlite::LocalResource::Type::kArchive;
+  return resource;
+}
+
+StatusOr<yarnlite::LocalResource> Staging::PutOnce(
+    const std::string& hash, const std::string& name, std::optional<int64_t> length,
+    const std::function<Status(const std::string& path)>& upload) {
   const std::string directory = UserDirectory(file_system_->user()) + "/" + kPrograms + "/" + hash;
-  const std::string path = directory + "/" + BaseName(local_path);
+  const std::string path = directory + "/" + name;
   ASSIGN_OR_RETURN(const auto there, file_system_->FindStatus(path));
-  if (!there.has_value() || there->length != length) {
+  if (!there.has_value() || (length.has_value() && there->length != *length)) {
     RETURN_IF_ERROR(file_system_->Mkdirs(directory, kPrivateDirectory));
     // Under a name of its own first: somebody else may upload the same at the same time.
     const std::string partial = path + "." + NewUuid() + ".upload";
-    RETURN_IF_ERROR(Upload(local_path, partial));
+    if (const Status uploaded = upload(partial); !uploaded.ok()) {
+      IgnoreError(file_system_->Delete(partial, false).status(), "a file that nobody names");
+      return uploaded;
+    }
     // Not over another submitter's: its job names the file by its time of modification.
     const Status renamed = file_system_->Rename2(partial, path, {.overwrite = there.has_value()});
     if (!renamed.ok()) {

@@ -2,6 +2,7 @@
 //
 //   <yarn.app.mapreduce.am.staging-dir>/<user>/.staging/
 //       programs/<content hash>/<name>     uploaded once, whoever runs it how often
+//       programs/<content hash>/libtusk.tar   the library of programs, once for each version
 //       <application id>/job.xml, files, report
 //                        output        all that the program printed, where its submitter had not
 //                                      taken it when the driver ended
@@ -18,6 +19,7 @@
 
 #include "client/file_system.h"
 #include "common/config/configuration.h"
+#include "mapreduce/client/program_library.h"
 #include "mapreduce/rpc/job_codec.h"
 #include "yarnlite/api/container.h"
 #include "yarnlite/api/ids.h"
@@ -42,6 +44,8 @@ class Staging {
   // The file under its content's hash; uploads it unless it is there already, whole. Its access
   // time becomes the present, give or take an hour.
   StatusOr<yarnlite::LocalResource> PutProgram(const std::string& local_path);
+  // The same for a library, as one archive that the workers unpack and keep.
+  StatusOr<yarnlite::LocalResource> PutLibrary(const ProgramLibrary& library);
   // A file of this application.
   StatusOr<yarnlite::LocalResource> PutFile(const std::string& directory, const std::string& name,
                                             const std::string& local_path);
@@ -80,6 +84,14 @@ class Staging {
   Status RemoveIfOld(const std::string& directory, int64_t now_ms);
   Status CleanIfOver(const FileEntry& application, int64_t now_ms, const IsOver& is_over);
   Status Upload(const std::string& local_path, const std::string& path);
+  Status UploadArchive(const ProgramLibrary& library, const std::string& path);
+  // Copies what `fd` gives until its end; errors call it `source`.
+  Status Copy(int fd, const std::string& source, const std::string& path,
+              const CreateOptions& options);
+  // Has `upload` write programs/<hash>/<name>, unless it is there (with `length` bytes, if known).
+  StatusOr<yarnlite::LocalResource> PutOnce(
+      const std::string& hash, const std::string& name, std::optional<int64_t> length,
+      const std::function<Status(const std::string& path)>& upload);
 
   std::string root_;
   std::shared_ptr<FileSystem> file_system_;

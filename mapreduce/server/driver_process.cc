@@ -186,8 +186,9 @@ Status DriverProcess::StartRunners() {
   options.launch.environment[kDriverVariable] =
       environment_.host + ":" + std::to_string(task_server_->port());
   for (const auto& [name, resource] : environment_.resources) {
-    // The program is the one file that the user's staging shares between jobs.
-    if (resource.visibility == yarnlite::LocalResource::Visibility::kPrivate) {
+    // Beside its library, the program is the one file that the user's staging shares between jobs.
+    if (resource.visibility == yarnlite::LocalResource::Visibility::kPrivate &&
+        name != kLibraryFolder) {
       options.launch.program = name;
     }
   }

@@ -17,7 +17,8 @@ namespace {
 // What the NodeManager puts beside the job's files is none of theirs.
 bool IsOfTheContainer(std::string_view name) {
   return name.starts_with("container_tokens") || name.starts_with("launch_container") ||
-         name.starts_with("default_container_executor") || name.ends_with(".crc") || name == "tmp";
+         name.starts_with("default_container_executor") || name.ends_with(".crc") ||
+         name == "tmp" || name == ".tusk-library";
 }
 
 // Programs look for others beside the file they were started as, and follow symbolic links for
