@@ -176,4 +176,9 @@
     <value>JAVA_HOME,HADOOP_COMMON_HOME,HADOOP_HDFS_HOME,HADOOP_CONF_DIR,CLASSPATH_PREPEND_DISTCACHE,HADOOP_YARN_HOME,HADOOP_HOME,PATH,LANG,TZ,TUSK_CONF_DIR</value>
     <description>Variables of the NodeManager that containers inherit unless they set them; they see no others of it.</description>
   </property>
+  <property>
+    <name>tusk.nodemanager.container-executor</name>
+    <value></value>
+    <description>Path of the setuid helper that runs containers as the user tusk-job; empty: they run as the NodeManager's own user.</description>
+  </property>
 </configuration>

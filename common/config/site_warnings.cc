@@ -49,7 +49,7 @@ constexpr UnreadKey kUnread[] = {
     {"yarn.log-aggregation-enable", "false", "logs of containers stay on their nodes"},
     {"yarn.nodemanager.container-executor.class",
      "org.apache.hadoop.yarn.server.nodemanager.DefaultContainerExecutor",
-     "containers run as the NodeManager's own user"},
+     "tusk.nodemanager.container-executor says as whom containers run"},
     {"yarn.nodemanager.health-checker.script.path", "",
      "no script is asked whether a node is healthy"},
     {"yarn.nodemanager.recovery.enabled", "false", "containers end with their NodeManager"},

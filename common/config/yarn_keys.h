@@ -183,6 +183,11 @@ inline constexpr ListKey kEnvWhitelist{
     .doc =
         "Variables of the NodeManager that containers inherit unless they set them; they see no "
         "others of it."};
+inline constexpr StringKey kContainerExecutor{
+    .name = "tusk.nodemanager.container-executor",
+    .doc =
+        "Path of the setuid helper that runs containers as the user tusk-job; empty: they run as "
+        "the NodeManager's own user."};
 
 inline constexpr KeyRef kYarnKeys[] = {
     &kResourceManagerHost,
@@ -220,6 +225,7 @@ inline constexpr KeyRef kYarnKeys[] = {
     &kKillDelay,
     &kLocalizerCacheTarget,
     &kEnvWhitelist,
+    &kContainerExecutor,
 };
 
 }  // namespace tusk::keys

@@ -2,7 +2,6 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include <filesystem>
 #include <utility>
 
 #include "common/base/log.h"
@@ -11,11 +10,10 @@
 #include "yarnlite/nodemanager/logs.h"
 #include "yarnlite/nodemanager/memory_watch.h"
 #include "yarnlite/nodemanager/node_manager.h"
+#include "yarnlite/nodemanager/unfit_program.h"
 
 namespace tusk::yarnlite {
 namespace {
-
-namespace fs = std::filesystem;
 
 constexpr Duration kMemoryInterval = std::chrono::milliseconds(200);
 constexpr int64_t kStderrTail = 4096;
@@ -23,7 +21,7 @@ constexpr int64_t kStderrTail = 4096;
 constexpr size_t kMaxDiagnostics = 16 << 10;
 
 Status WritePrivateFile(const std::string& path, const std::string& bytes, mode_t mode) {
-  const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, mode);
+  const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
   if (fd < 0) return ErrnoError("create " + path, errno);
   size_t done = 0;
   while (done < bytes.size()) {
@@ -40,22 +38,31 @@ Status WritePrivateFile(const std::string& path, const std::string& bytes, mode_
   return Status::Ok();
 }
 
-void RemoveTree(const std::string& path) {
-  std::error_code error;
-  fs::remove_all(path, error);
-  if (error) LOG_WARN("cannot remove {}: {}", path, error.message());
-}
-
-std::string ExitText(const ContainerId& id, int exit_code, const std::string& log_dir) {
+std::string ExitText(const ContainerId& id, int exit_code, const std::string& log_dir,
+                     const std::string& host) {
   if (exit_code == 0) return "";
   std::string text = "Exception from container-launch.\nContainer id: " + id.ToString() +
                      "\nExit code: " + std::to_string(exit_code) +
                      "\nContainer exited with a non-zero exit code " + std::to_string(exit_code);
   const std::string tail = TailOfFile(log_dir + "/stderr", kStderrTail);
+  if (std::string unfit = ExplainUnfitProgram(tail, host); !unfit.empty()) return unfit;
   if (!tail.empty()) {
     text += ". Last " + std::to_string(kStderrTail) + " bytes of stderr :\n" + tail;
   }
   return text + "\n";
+}
+
+// Returns the local or log directories that a new container can use, the roomiest first. One may
+// have come back or been made again since the start, so jobs are admitted each time.
+std::vector<std::string> DirsForJobs(const NodeManagerOptions& options,
+                                     const std::vector<std::string>& configured) {
+  std::vector<std::string> dirs = UsableDirs(configured, options.max_disk_utilization);
+  std::erase_if(dirs, [&](const std::string& dir) {
+    const Status admitted = options.job_user.Admit(dir);
+    if (!admitted.ok()) LOG_WARN("local directory passed over error={}", admitted);
+    return !admitted.ok();
+  });
+  return dirs;
 }
 
 }  // namespace
@@ -108,19 +115,21 @@ StatusOr<int> NodeManager::Launch(Record* copy) {
   const ContainerId& id = copy->claims.id;
   const ApplicationId& application = id.attempt.application;
   const std::string& user = copy->claims.user;
+  const JobUser& job_user = options_.job_user;
   std::vector<std::string> app_dirs;  // on disks that take something; the roomiest first
-  for (const auto& local : UsableDirs(options_.local_dirs, options_.max_disk_utilization)) {
+  for (const auto& local : DirsForJobs(options_, options_.local_dirs)) {
     const std::string dir = ApplicationDirectory(local, user, application);
     if (const Status made = MakeClosedDirs(dir); made.ok()) {
+      RETURN_IF_ERROR(job_user.LetWrite(dir, {"filecache/"}));
       app_dirs.push_back(dir);
     } else {
       LOG_WARN("local directory passed over error={}", made);
     }
   }
   ASSIGN_OR_RETURN(copy->work_dir, MakeInOneOf(app_dirs, id.ToString()));
-  ASSIGN_OR_RETURN(copy->log_dir,
-                   MakeInOneOf(UsableDirs(options_.log_dirs, options_.max_disk_utilization),
-                               ContainerLogDirectory("", id).substr(1)));
+  RETURN_IF_ERROR(job_user.CheckOurs(copy->work_dir));
+  ASSIGN_OR_RETURN(copy->log_dir, MakeInOneOf(DirsForJobs(options_, options_.log_dirs),
+                                              ContainerLogDirectory("", id).substr(1)));
   {
     MutexLock lock(mu_);
     const auto it = containers_.find(id);
@@ -149,10 +158,14 @@ StatusOr<int> NodeManager::Launch(Record* copy) {
   if (!copy->context.tokens.empty()) {
     input.token_file = copy->work_dir + "/container_tokens";
     RETURN_IF_ERROR(WritePrivateFile(input.token_file, copy->context.tokens, 0600));
+    RETURN_IF_ERROR(job_user.LetRead(input.token_file));
   }
   ASSIGN_OR_RETURN(const std::string script, MakeLaunchScript(input, copy->context));
   const std::string script_file = copy->work_dir + "/launch_container.sh";
   RETURN_IF_ERROR(WritePrivateFile(script_file, script, 0700));
+  RETURN_IF_ERROR(job_user.LetRead(script_file));
+  RETURN_IF_ERROR(job_user.LetWrite(copy->work_dir));
+  RETURN_IF_ERROR(job_user.LetWrite(copy->log_dir, {"stdout", "stderr"}));
   {
     MutexLock lock(mu_);
     const auto it = containers_.find(id);
@@ -194,7 +207,7 @@ void NodeManager::Ended(const ContainerId& id, int exit_code) {
       if (it == containers_.end()) return;
       log_dir = it->second.log_dir;
     }
-    Finish(id, exit_code, ExitText(id, exit_code, log_dir));
+    Finish(id, exit_code, ExitText(id, exit_code, log_dir, options_.id.host));
   });
 }
 
@@ -229,7 +242,7 @@ void NodeManager::Finish(const ContainerId& id, int exit_code, std::string diagn
   }
   LOG_INFO("container ended id={} exit_code={}", id.ToString(), exit_code);
   if (!message.completed.empty()) reporter_->Tell(message);
-  if (!work_dir.empty()) RemoveTree(work_dir);
+  if (!work_dir.empty()) options_.job_user.RemoveTree(work_dir);
   bool application_ended = false;
   {
     MutexLock lock(mu_);
@@ -278,7 +291,7 @@ void NodeManager::CleanUp(const ApplicationId& id) {
   }
   files_->Unregister(id);
   localizer_->Forget(id);
-  for (const std::string& dir : ApplicationDirs(user, id)) RemoveTree(dir);
+  for (const std::string& dir : ApplicationDirs(user, id)) options_.job_user.RemoveTree(dir);
   LOG_INFO("application cleaned up id={}", id.ToString());
 }
 

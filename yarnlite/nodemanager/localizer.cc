@@ -104,18 +104,16 @@ struct Localizer::Entry {
 };
 
 Localizer::Localizer(std::vector<std::string> local_dirs, int64_t cache_target_bytes,
-                     const Clock* clock, ResourceSource* source, double max_utilization)
+                     const Clock* clock, ResourceSource* source, double max_utilization,
+                     JobUser job_user)
     : local_dirs_(std::move(local_dirs)),
       cache_target_bytes_(cache_target_bytes),
       clock_(clock),
       source_(source),
-      max_utilization_(max_utilization) {
+      max_utilization_(max_utilization),
+      job_user_(std::move(job_user)) {
   for (const std::string& dir : local_dirs_) {
-    std::error_code error;
-    for (const char* cache : {"/filecache", "/usercache"}) {
-      fs::remove_all(dir + cache, error);
-      if (error) LOG_WARN("cannot empty {}{}: {}", dir, cache, error.message());
-    }
+    for (const char* cache : {"/filecache", "/usercache"}) job_user_.RemoveTree(dir + cache);
   }
 }
 
@@ -190,6 +188,12 @@ Status Localizer::FetchInto(Entry* entry, const std::string& user, const LocalRe
     return UnimplementedError("local resources of type PATTERN are not supported yet: " +
                               resource.uri);
   }
+  // A file of this machine would be read with our rights: the cluster's secret, for instance.
+  if (job_user_.is_separate() && !resource.uri.starts_with("hdfs://")) {
+    return PermissionDeniedError("local resource " + resource.uri +
+                                 " is refused where jobs have a user of their own: put it into the "
+                                 "DFS and name it by hdfs://");
+  }
   const auto info = source_->Stat(resource.uri, user);
   if (!info.ok()) return info.status();
   if (info->modified_ms != resource.timestamp_ms) {
@@ -205,10 +209,17 @@ Status Localizer::FetchInto(Entry* entry, const std::string& user, const LocalRe
   ASSIGN_OR_RETURN(entry->directory,
                    MakeInOneOf(UsableDirs(local_dirs_, max_utilization_), entry->below.substr(1)));
   entry->path = entry->directory + "/" + entry->name;
+  // No job gets in while the files still have the modes that an archive gave them.
+  if (job_user_.is_separate() && ::chmod(entry->directory.c_str(), 0700) != 0) {
+    return ErrnoError("chmod " + entry->directory, errno);
+  }
   RETURN_IF_ERROR(source_->Fetch(resource.uri, user, entry->path));
-  if (resource.type == LocalResource::Type::kArchive) return Unpack(entry->path);
-  if (::chmod(entry->path.c_str(), 0500) != 0) return ErrnoError("chmod " + entry->path, errno);
-  return Status::Ok();
+  if (resource.type == LocalResource::Type::kArchive) {
+    RETURN_IF_ERROR(Unpack(entry->path));
+  } else if (::chmod(entry->path.c_str(), 0500) != 0) {
+    return ErrnoError("chmod " + entry->path, errno);
+  }
+  return job_user_.LetRead(entry->directory);
 }
 
 void Localizer::Forget(const ApplicationId& application) {

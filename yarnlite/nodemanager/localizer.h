@@ -9,7 +9,8 @@
 //          nothing of an earlier life is trusted. Borrows the source.
 // Threads: thread-safe; Localize blocks and is called on worker threads.
 // On disk: <local>/filecache/<n>/<name>, <local>/usercache/<user>/filecache/<n>/<name> and
-//          <local>/usercache/<user>/appcache/<application>/filecache/<n>/<name>, mode 0500.
+//          <local>/usercache/<user>/appcache/<application>/filecache/<n>/<name>, mode 0500
+//          (0550 where jobs have a user of their own).
 #pragma once
 
 #include <cstdint>
@@ -23,6 +24,7 @@
 #include "common/base/status.h"
 #include "common/concurrent/mutex.h"
 #include "yarnlite/api/container.h"
+#include "yarnlite/nodemanager/job_user.h"
 
 namespace tusk::yarnlite {
 
@@ -51,7 +53,7 @@ class Localizer {
  public:
   // `max_utilization`: a disk of which more percent are used gets nothing new, if another has room.
   Localizer(std::vector<std::string> local_dirs, int64_t cache_target_bytes, const Clock* clock,
-            ResourceSource* source, double max_utilization = 90);
+            ResourceSource* source, double max_utilization = 90, JobUser job_user = {});
 
   // All of `resources`, or the first error: "Resource ... changed on src filesystem (expected 1,
   // was 2)" when the file is not the one that was submitted.
@@ -83,6 +85,7 @@ class Localizer {
   const Clock* const clock_;
   ResourceSource* const source_;
   const double max_utilization_;
+  const JobUser job_user_;
 
   mutable Mutex mu_;
   CondVar fetched_;

@@ -83,7 +83,8 @@ std::string TailOfFile(const std::string& path, int64_t limit) {
   return tail;
 }
 
-int RemoveLogsOlderThan(const std::vector<std::string>& log_dirs, int64_t before_ms) {
+int RemoveLogsOlderThan(const std::vector<std::string>& log_dirs, int64_t before_ms,
+                        const JobUser& job_user) {
   int removed = 0;
   for (const std::string& log_dir : log_dirs) {
     std::vector<std::string> doomed;
@@ -93,9 +94,8 @@ int RemoveLogsOlderThan(const std::vector<std::string>& log_dirs, int64_t before
         doomed.push_back(entry.path().string());
       }
     });
-    std::error_code error;
     for (const std::string& path : doomed) {
-      fs::remove_all(path, error);
+      job_user.RemoveTree(path);
       ++removed;
     }
   }

@@ -11,6 +11,7 @@
 #include "common/base/clock.h"
 #include "common/base/status.h"
 #include "yarnlite/api/ids.h"
+#include "yarnlite/nodemanager/job_user.h"
 
 namespace tusk::yarnlite {
 
@@ -35,6 +36,7 @@ StatusOr<int> OpenLog(const std::vector<std::string>& log_dirs, const ContainerI
 std::string TailOfFile(const std::string& path, int64_t limit);
 
 // Removes applications' logs that nobody wrote to since `before_ms`. Returns how many.
-int RemoveLogsOlderThan(const std::vector<std::string>& log_dirs, int64_t before_ms);
+int RemoveLogsOlderThan(const std::vector<std::string>& log_dirs, int64_t before_ms,
+                        const JobUser& job_user = {});
 
 }  // namespace tusk::yarnlite

@@ -28,6 +28,7 @@
 #include "yarnlite/api/container.h"
 #include "yarnlite/api/node_protocol.h"
 #include "yarnlite/nodemanager/container_runner.h"
+#include "yarnlite/nodemanager/job_user.h"
 #include "yarnlite/nodemanager/local_file_service.h"
 #include "yarnlite/nodemanager/localizer.h"
 #include "yarnlite/wire/tokens.h"
@@ -47,6 +48,7 @@ struct NodeManagerOptions {
   double max_disk_utilization = 90;                      // percent; fuller: unhealthy
   // Variables that containers inherit unless they set them.
   std::vector<std::pair<std::string, std::string>> inherited;
+  JobUser job_user;
 };
 
 // Hears what the ResourceManager should know. Called without locks; may drop it when there is no

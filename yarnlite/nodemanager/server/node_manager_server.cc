@@ -1,5 +1,6 @@
 #include "yarnlite/nodemanager/server/node_manager_server.h"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -7,6 +8,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "common/base/installation.h"
 #include "common/base/log.h"
 #include "common/concurrent/thread_pool.h"
 #include "common/concurrent/timer.h"
@@ -32,7 +34,6 @@ constexpr Duration kLogSweep = std::chrono::hours(1);
 constexpr Duration kStopLimit = std::chrono::seconds(3);
 constexpr int kWorkers = 4;
 constexpr int kPreparers = 16;  // localizing blocks: as many containers start at once
-constexpr const char* kVersion = "0.1.0";
 
 StatusOr<HostPort> Address(const Configuration& conf, const StringKey& key) {
   ASSIGN_OR_RETURN(const std::string text, conf.Get(key));
@@ -128,6 +129,23 @@ std::string OwnDirectory() {
   return fs::read_symlink("/proc/self/exe", error).parent_path().string();
 }
 
+// A helper that is named and does not work stops the start: jobs never fall back to our rights.
+Status UseExecutor(const std::string& executor, NodeManagerServerOptions* out) {
+  NodeManagerOptions& core = out->core;
+  if (!executor.starts_with('/')) return InvalidArgumentError(executor + " is no absolute path");
+  ASSIGN_OR_RETURN(core.job_user, JobUser::Behind(executor));
+  out->launcher = executor;
+  ::umask(027);  // Jobs get into our folders by their group, whatever mask we were started with.
+  for (const auto* dirs : {&core.local_dirs, &core.log_dirs}) {
+    for (const std::string& dir : *dirs) {
+      if (::access(dir.c_str(), W_OK) != 0) continue;  // A broken disk has been logged already.
+      RETURN_IF_ERROR(core.job_user.Admit(dir));
+      RETURN_IF_ERROR(core.job_user.CheckReaches(dir));
+    }
+  }
+  return Status::Ok();
+}
+
 }  // namespace
 
 StatusOr<NodeManagerServerOptions> NodeManagerServerOptions::FromConfiguration(
@@ -143,7 +161,7 @@ StatusOr<NodeManagerServerOptions> NodeManagerServerOptions::FromConfiguration(
   options.launcher = OwnDirectory() + "/tusk-container-launcher";
 
   NodeManagerOptions& core = options.core;
-  core.version = kVersion;
+  core.version = InstalledVersion();
   ASSIGN_OR_RETURN(core.capability, Capability(conf));
   ASSIGN_OR_RETURN(core.local_dirs, Directories(conf, keys::kNodeLocalDirs));
   ASSIGN_OR_RETURN(core.log_dirs, Directories(conf, keys::kNodeLogDirs));
@@ -151,6 +169,10 @@ StatusOr<NodeManagerServerOptions> NodeManagerServerOptions::FromConfiguration(
   ASSIGN_OR_RETURN(core.kill_delay, conf.Get(keys::kKillDelay));
   ASSIGN_OR_RETURN(core.max_disk_utilization, conf.Get(keys::kMaxDiskUtilization));
   ASSIGN_OR_RETURN(core.inherited, Inherited(conf));
+  ASSIGN_OR_RETURN(const std::string executor, conf.Get(keys::kContainerExecutor));
+  if (!executor.empty()) {
+    RETURN_IF_ERROR(UseExecutor(executor, &options).WithContext(keys::kContainerExecutor.name));
+  }
   return options;
 }
 
@@ -164,7 +186,7 @@ struct NodeManagerServer::Parts {
         timer(&monitor),
         source(options.conf),
         localizer(options.core.local_dirs, options.cache_target_bytes, Clock::Real(), &source,
-                  options.core.max_disk_utilization),
+                  options.core.max_disk_utilization, options.core.job_user),
         files(Clock::Real(), options.core.id.host),
         core(options.core, Clock::Real(), &workers, &preparers, &localizer, &files),
         link({.target = options.resource_manager.ToString(),
@@ -249,10 +271,10 @@ StatusOr<std::unique_ptr<NodeManagerServer>> NodeManagerServer::Start(
   RETURN_IF_ERROR(parts.file_server->Start());
 
   parts.tick = parts.timer.Every(kTick, [core] { core->Tick(); });
-  parts.log_sweep = parts.timer.Every(
-      kLogSweep, [dirs = options.core.log_dirs, retain = ToMillis(options.log_retain)] {
-        RemoveLogsOlderThan(dirs, Clock::Real()->WallMillis() - retain);
-      });
+  parts.log_sweep = parts.timer.Every(kLogSweep, [core, retain = ToMillis(options.log_retain)] {
+    RemoveLogsOlderThan(core->options().log_dirs, Clock::Real()->WallMillis() - retain,
+                        core->options().job_user);
+  });
   parts.link.Start();
   LOG_INFO("NodeManager is up id={} web={} files={} capability={} resource_manager={}",
            options.core.id.ToString(), options.web_address.port, options.file_service_address.port,
