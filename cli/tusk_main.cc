@@ -17,10 +17,12 @@
 #include "cli/commands/cluster/cluster_command.h"
 #include "cli/commands/dfs/dfs_command.h"
 #include "cli/commands/dfsadmin/dfsadmin_command.h"
+#include "cli/commands/doctor/doctor_command.h"
 #include "cli/commands/fsck/fsck_command.h"
 #include "cli/commands/haadmin/haadmin_command.h"
 #include "cli/commands/job/job_command.h"
 #include "cli/commands/yarn/yarn_command.h"
+#include "common/base/installation.h"
 #include "common/concurrent/start_thread.h"
 
 namespace tusk::cli {
@@ -36,6 +38,7 @@ void AddAllCommands(CommandTable* table) {
   AddClusterCommands(table);
   AddChaosCommands(table);
   AddYarnCommands(table);
+  AddDoctorCommands(table);
 }
 
 constexpr const char* kHadoopVersion = "3.4.2";  // whose protocols and commands these are
@@ -190,7 +193,7 @@ int Main(int argc, char** argv) {
   if (args[0] == "--version" || args[0] == "version") {
     // Programs that look for Hadoop's version read it off the first line.
     if (caller.name != "tusk") std::printf("Hadoop %s\n", kHadoopVersion);
-    std::printf("Tusk %s\n", TUSK_VERSION);
+    std::printf("Tusk %s\n", InstalledVersion().c_str());
     return kExitOk;
   }
   // Daemons find the configuration folder by themselves too, but not this process's --config.

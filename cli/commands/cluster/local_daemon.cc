@@ -114,7 +114,11 @@ Status LocalDaemon::CheckPorts() const {
       listener = Listener::Listen({spec_.address, port.number});
     }
     if (!listener.ok()) {
-      return listener.status().WithContext(spec_.name + " needs its " + port.what + " port");
+      const Status failed =
+          listener.status().WithContext(spec_.name + " needs its " + port.what + " port");
+      if (failed.code() != Code::kAlreadyExists) return failed;
+      return AlreadyExistsError(failed.message() +
+                                ": stop it, or take other ports with --base-port");
     }
   }
   return Status::Ok();

@@ -1,0 +1,224 @@
+#include "cli/commands/doctor/cluster_checks.h"
+
+#include <fmt/core.h>
+
+#include <sstream>
+
+#include <nlohmann/json.hpp>
+
+#include "cli/web_addresses.h"
+#include "client/file_system.h"
+#include "common/base/installation.h"
+#include "common/concurrent/thread_pool.h"
+#include "common/config/hdfs_keys.h"
+#include "common/config/yarn_keys.h"
+#include "common/http/http_client.h"
+#include "yarnlite/client/yarn_client.h"
+
+namespace tusk::cli {
+namespace {
+
+constexpr Duration kPatience = std::chrono::seconds(3);
+constexpr int kAskedAtOnce = 16;
+// Daemons refuse each other's calls at five minutes, but logs are hard to compare long before.
+constexpr double kMostSkewMs = 10'000;
+constexpr double kLeastSpareFiles = 1024;
+constexpr double kLeastFreeBytes = 128 << 20;
+constexpr char kStartIt[] = "start it; if it runs, see its log and `tusk doctor` on its machine";
+
+struct Daemon {
+  std::string kind;
+  HostPort web;
+};
+
+void JudgeDataNodes(const std::vector<DatanodeInfo>& live, const std::vector<DatanodeInfo>& dead,
+                    int64_t replication, Findings* findings) {
+  for (const DatanodeInfo& node : dead) {
+    if (node.admin_state == AdminState::kDecommissioned) continue;
+    findings->Problem("the DataNode " + node.id.XferAddr() + " is dead", kStartIt);
+  }
+  const auto serving = std::ranges::count(live, AdminState::kNormal, &DatanodeInfo::admin_state);
+  if (serving >= replication) return;
+  findings->Problem(
+      fmt::format("dfs.replication is {}, and DataNodes in service are {}", replication, serving),
+      "lower it, or start more (one with another secret or a wrong clock is refused)");
+}
+
+Status CheckDfs(const Configuration& conf, std::vector<Daemon>* daemons, Findings* findings) {
+  ASSIGN_OR_RETURN(const auto dfs, FileSystem::Connect(conf));
+  ASSIGN_OR_RETURN(const UriParts uri, ParseUri(dfs->uri()));
+  if (uri.scheme != "hdfs") return Status::Ok();
+  ASSIGN_OR_RETURN(const FsStats stats, dfs->GetFsStats());
+  if (stats.missing_blocks > 0) {
+    findings->Problem(fmt::format("{} blocks have no replica", stats.missing_blocks),
+                      "bring their DataNodes back; `hdfs fsck /` names the files");
+  }
+  if (const auto pages = WebAddresses(conf, uri.authority); pages.ok()) {
+    for (const HostPort& web : *pages) daemons->push_back({"NameNode", web});
+  } else {
+    findings->Note(pages.status().message(), "set it, for this command and `hdfs fsck`");
+  }
+  ASSIGN_OR_RETURN(const bool safe, dfs->protocol()->SetSafeMode(SafeModeAction::kGet, false));
+  if (safe) {
+    findings->Problem(
+        "the NameNode is in safe mode",
+        "start the missing DataNodes, make room on its disk, or `hdfs dfsadmin -safemode leave`");
+  }
+  ASSIGN_OR_RETURN(const auto live, dfs->protocol()->GetDatanodeReport(DatanodeReportType::kLive));
+  ASSIGN_OR_RETURN(const auto dead, dfs->protocol()->GetDatanodeReport(DatanodeReportType::kDead));
+  ASSIGN_OR_RETURN(const int64_t replication, conf.Get(keys::kReplication));
+  JudgeDataNodes(live, dead, replication, findings);
+  for (const DatanodeInfo& node : live)
+    daemons->push_back({"DataNode", {node.id.ip_addr, node.id.info_port}});
+  return Status::Ok();
+}
+
+Status CheckYarn(const Configuration& conf, std::vector<Daemon>* daemons, Findings* findings) {
+  using yarnlite::NodeState;
+  // A cluster may have the file system alone.
+  if (!conf.IsSet(keys::kResourceManagerHost.name) &&
+      !conf.IsSet(keys::kResourceManagerAddress.name))
+    return Status::Ok();
+  ASSIGN_OR_RETURN(auto options, yarnlite::YarnClientOptions::FromConfiguration(conf));
+  options.retry_for = Duration(0);
+  options.call_timeout = kPatience;
+  ASSIGN_OR_RETURN(const auto yarn, yarnlite::YarnClient::Create(options));
+  ASSIGN_OR_RETURN(const auto nodes,
+                   yarn->Nodes({NodeState::kRunning, NodeState::kUnhealthy, NodeState::kLost}));
+  ASSIGN_OR_RETURN(const HostPort master, ParseHostPort(options.resource_manager, 8032));
+  ASSIGN_OR_RETURN(const std::string page, conf.Get(keys::kResourceManagerWebAddress));
+  ASSIGN_OR_RETURN(const HostPort web, ParseHostPort(page, 8088));
+  daemons->push_back(
+      {"ResourceManager", {web.host == "0.0.0.0" ? master.host : web.host, web.port}});
+  if (nodes.empty()) findings->Problem("no NodeManager has registered", "start one on each worker");
+  for (const yarnlite::NodeReport& node : nodes) {
+    const std::string who = "the NodeManager " + node.id.ToString();
+    if (node.state == NodeState::kLost) {
+      findings->Problem(who + " is lost", kStartIt);
+      continue;
+    }
+    if (node.state == NodeState::kUnhealthy) {
+      findings->Problem(who + " takes no work (" + node.health_report + ")",
+                        "run `tusk doctor nodemanager` on its machine");
+    }
+    ASSIGN_OR_RETURN(const HostPort address, ParseHostPort(node.http_address));
+    daemons->push_back({"NodeManager", address});
+  }
+  return Status::Ok();
+}
+
+// JournalNodes have no page, so all we learn is whether they listen. Returns how many do.
+int CheckJournals(const Configuration& conf, Findings* findings) {
+  const auto settings = conf.ForPrefix(keys::kSharedEditsDir.name);
+  if (settings.empty()) return 0;
+  const auto uri = ParseUri(settings.front().second);
+  std::istringstream journals(uri.ok() ? uri->authority : "");
+  int listening = 0;
+  for (std::string journal; std::getline(journals, journal, ';');) {
+    const auto address = ParseHostPort(journal, 8485);
+    if (address.ok() && Socket::Connect(*address, {.timeout = kPatience}).ok()) {
+      ++listening;
+    } else {
+      findings->Problem("the JournalNode at " + journal + " does not answer", kStartIt);
+    }
+  }
+  return listening;
+}
+
+StatusOr<DaemonAnswer> Ask(const Daemon& daemon) {
+  DaemonAnswer answer{.who = "the " + daemon.kind + " at " + daemon.web.ToString()};
+  HttpClient http({.connect_timeout = kPatience, .timeout = kPatience});
+  answer.asked_ms = Clock::Real()->WallMillis();
+  auto page = http.Get(daemon.web, "/jmx");
+  answer.answered_ms = Clock::Real()->WallMillis();
+  if (!page.ok()) return page.status().WithContext(answer.who + " does not answer");
+  answer.jmx = std::move(page->body);
+  return answer;
+}
+
+// The attributes of all beans of a page by their names. A page that is none has none.
+struct Attributes {
+  explicit Attributes(const std::string& jmx) {
+    const auto page = nlohmann::json::parse(jmx, nullptr, /*allow_exceptions=*/false);
+    if (!page.contains("beans")) return;
+    for (const auto& bean : page["beans"]) {
+      for (const auto& item : bean.items()) {
+        if (item.value().is_number()) numbers[item.key()] = item.value().get<double>();
+        if (item.value().is_string()) texts[item.key()] = item.value().get<std::string>();
+      }
+    }
+  }
+
+  std::map<std::string, double> numbers;
+  std::map<std::string, std::string> texts;
+};
+
+}  // namespace
+
+void JudgeDaemon(const DaemonAnswer& answer, Findings* findings) {
+  auto [numbers, texts] = Attributes(answer.jmx);
+  const std::string& who = answer.who;
+  const std::string upgrade = "install the same version everywhere and restart the daemon";
+  const std::string& version = texts["TuskVersion"];
+  if (version.empty()) return findings->Problem(who + " tells no version of Tusk", upgrade);
+  if (version != InstalledVersion()) {
+    findings->Problem(
+        fmt::format("{} runs version {}, and this is {}", who, version, InstalledVersion()),
+        upgrade);
+  }
+  // It read its clock at some time between our two readings, so a slow answer is no skew.
+  const double ahead_ms = numbers["CurrentTimeMillis"] - static_cast<double>(answer.answered_ms);
+  const double behind_ms = static_cast<double>(answer.asked_ms) - numbers["CurrentTimeMillis"];
+  if (const double skew_ms = std::max(ahead_ms, behind_ms); skew_ms > kMostSkewMs) {
+    findings->Problem(fmt::format("the clock of {} is {:.0f} s {} this machine's", who,
+                                  skew_ms / 1000, ahead_ms > 0 ? "ahead of" : "behind"),
+                      "run NTP on both (apt-get install systemd-timesyncd)");
+  }
+  if (numbers["MaxFileDescriptors"] - numbers["OpenFileDescriptors"] < kLeastSpareFiles) {
+    findings->Problem(fmt::format("{} has {:.0f} of at most {:.0f} files open", who,
+                                  numbers["OpenFileDescriptors"], numbers["MaxFileDescriptors"]),
+                      "restart it with a higher limit (LimitNOFILE, ulimit -n)");
+  }
+  if (numbers["NumFailedVolumes"] > 0) {
+    findings->Problem(who + " has a failed disk",
+                      "replace the one that its log names, and restart it");
+  }
+  if (numbers.contains("Remaining") && numbers["Remaining"] < kLeastFreeBytes) {
+    findings->Problem(
+        fmt::format("{} has only {:.0f} MB free", who, numbers["Remaining"] / (1 << 20)),
+        "delete files, or add a disk");
+  }
+}
+
+int CheckCluster(Configuration conf, Findings* findings) {
+  // A client would try again for minutes.
+  conf.Set("ipc.client.connect.max.retries", "0");
+  conf.Set("ipc.client.connect.timeout", FormatDuration(kPatience));
+  conf.Set("ipc.client.rpc-timeout.ms", FormatDuration(kPatience));
+  conf.Set("dfs.client.failover.max.attempts", conf.IsSet(keys::kNameservices.name) ? "2" : "0");
+  std::vector<Daemon> daemons;
+  if (const Status dfs = CheckDfs(conf, &daemons, findings); !dfs.ok()) {
+    findings->Problem("the NameNode does not serve (" + dfs.message() + ")", kStartIt);
+  }
+  if (const Status yarn = CheckYarn(conf, &daemons, findings); !yarn.ok()) {
+    findings->Problem("the ResourceManager does not serve (" + yarn.message() + ")", kStartIt);
+  }
+  int answered = CheckJournals(conf, findings);
+
+  // Each piece of work fills a place of its own, and Stop waits for all of them.
+  std::vector<StatusOr<DaemonAnswer>> answers(daemons.size(), DaemonAnswer());
+  ThreadPool askers("doctor", kAskedAtOnce);
+  for (size_t i = 0; i < daemons.size(); ++i) askers.Post([&, i] { answers[i] = Ask(daemons[i]); });
+  askers.Stop();
+  for (const auto& answer : answers) {
+    if (answer.ok()) {
+      ++answered;
+      JudgeDaemon(*answer, findings);
+    } else {
+      findings->Problem(answer.status().message(), kStartIt);
+    }
+  }
+  return answered;
+}
+
+}  // namespace tusk::cli

@@ -1,0 +1,200 @@
+#include "cli/commands/doctor/daemon_checks.h"
+
+#include <fmt/core.h>
+
+#include <map>
+
+#include "cli/commands/cluster/local_daemon.h"
+#include "cli/commands/doctor/folder_checks.h"
+#include "common/config/core_keys.h"
+#include "common/config/hdfs_keys.h"
+#include "common/config/yarn_keys.h"
+#include "common/net/own_host.h"
+#include "common/process/proc_file.h"
+
+namespace tusk::cli {
+namespace {
+
+struct Needs {
+  std::vector<const StringKey*> addresses;  // Others find the daemon by the first.
+  std::vector<std::string_view> folders;    // Names of keys, each with a list of folders.
+};
+
+const std::map<std::string, Needs>& NeedsOfDaemons() {
+  static const std::map<std::string, Needs> needs = {
+      {"namenode",
+       {{&keys::kNameNodeRpcAddress, &keys::kNameNodeLinkAddress, &keys::kNameNodeHttpAddress},
+        {keys::kNameDirs.name}}},
+      {"journalnode", {{&keys::kJournalNodeRpcAddress}, {keys::kJournalNodeEditsDir.name}}},
+      {"datanode",
+       {{&keys::kDataNodeAddress, &keys::kDataNodeIpcAddress, &keys::kDataNodeHttpAddress,
+         &keys::kDataNodeLinkAddress},
+        {keys::kDataDirs.name}}},
+      {"resourcemanager",
+       {{&keys::kResourceManagerAddress, &keys::kResourceManagerSchedulerAddress,
+         &keys::kResourceManagerLinkAddress, &keys::kResourceManagerWebAddress},
+        {}}},
+      {"nodemanager",
+       {{&keys::kNodeManagerAddress, &keys::kNodeManagerWebAddress,
+         &keys::kLocalFileServiceAddress},
+        {keys::kNodeLocalDirs.name, keys::kNodeLogDirs.name}}}};
+  return needs;
+}
+
+// Returns ".ns1.nn2" on the machine of that NameNode of a pair, and "" anywhere else.
+StatusOr<std::string> NameNodeSuffix(const Configuration& conf) {
+  ASSIGN_OR_RETURN(const std::string id, conf.Get(keys::kHaNamenodeId));
+  for (const auto& [suffix, text] : conf.ForPrefix("dfs.namenode.rpc-address.")) {
+    ASSIGN_OR_RETURN(const HostPort address, ParseHostPort(text, 8020));
+    if (id.empty() ? ListenAddresses(address).ok() : suffix.ends_with("." + id))
+      return "." + suffix;
+  }
+  return std::string();
+}
+
+// Spells out the keys that a NameNode on this machine derives from others.
+StatusOr<Configuration> AsNameNodeReads(Configuration conf) {
+  ASSIGN_OR_RETURN(const std::string suffix, NameNodeSuffix(conf));
+  for (const auto& [name, value] : conf.All()) {
+    if (name.ends_with(suffix)) conf.Set(name.substr(0, name.size() - suffix.size()), value);
+  }
+  ASSIGN_OR_RETURN(std::string rpc, conf.Get(keys::kNameNodeRpcAddress));
+  if (rpc.empty()) {
+    ASSIGN_OR_RETURN(const std::string uri, conf.Get(keys::kDefaultFs));
+    ASSIGN_OR_RETURN(const UriParts parts, ParseUri(uri));
+    if (parts.scheme != "hdfs")
+      return InvalidArgumentError("fs.defaultFS is " + uri +
+                                  ", and a NameNode needs hdfs://HOST:PORT");
+    rpc = parts.authority;
+  }
+  ASSIGN_OR_RETURN(const HostPort address, ParseHostPort(rpc, 8020));
+  conf.Set(keys::kNameNodeRpcAddress.name, address.ToString());
+  if (!conf.IsSet(keys::kNameNodeLinkAddress.name))
+    conf.Set(keys::kNameNodeLinkAddress.name, address.host + ":8021");
+  return conf;
+}
+
+// Returns whether the host of `address` is this machine.
+bool CheckName(const std::string& daemon, const HostPort& address, Findings* findings) {
+  const bool any = IsAnyHost(address.host);
+  const std::string name = any ? LocalHostName() : address.host;
+  const auto here = ListenAddresses({name, address.port});
+  if (!here.ok()) {
+    if (any) return true;  // A worker is known by the address from which it reaches its master.
+    findings->Problem(
+        "the " + daemon + " cannot listen: " + here.status().message(),
+        "start it on " + name + ", or correct the name in the site files or /etc/hosts");
+    return false;
+  }
+  // Addresses that others reach come first.
+  if (!IsLoopback(here->front()) || name == "localhost" || name == here->front().host())
+    return true;
+  const std::string what = "the name " + name + " leads only to " + here->front().host() +
+                           ", which no other machine reaches";
+  const std::string cure = "give it this machine's network address in /etc/hosts";
+  if (any) {
+    findings->Note(what, cure);
+  } else {
+    findings->Problem(what, cure);
+  }
+  return true;
+}
+
+// The port is not bound for a try: that could take it from a daemon that is just starting.
+void CheckPort(const std::string& daemon, const std::string& key, const HostPort& address,
+               Findings* findings) {
+  if (const int holder = FindPortHolder(address.host, address.port); holder != 0) {
+    const std::string words = ReadProcFile(holder, "cmdline");
+    if (words.substr(0, words.find('\0')).ends_with("tusk-" + daemon)) return;
+    return findings->Problem(DescribePortHolder(address.host, address.port),
+                             "stop that process, or change " + key);
+  }
+  const HostPort near{IsAnyHost(address.host) ? "127.0.0.1" : address.host, address.port};
+  if (Socket::Connect(near, {.timeout = std::chrono::seconds(1)}).ok()) {
+    findings->Note("another user's process holds ports of the " + daemon,
+                   "run this as root to see whether it is the " + daemon + " itself");
+  }
+}
+
+// `taken` has the key for each address that was seen before.
+Status CheckAddresses(const std::string& daemon, const Configuration& conf,
+                      std::map<HostPort, std::string>* taken, Findings* findings) {
+  const auto& address_keys = NeedsOfDaemons().at(daemon).addresses;
+  for (const StringKey* key : address_keys) {
+    const std::string name(key->name);
+    ASSIGN_OR_RETURN(const std::string text, conf.Get(*key));
+    const auto address = ParseHostPort(text, 0);
+    if (!address.ok()) return address.status().WithContext(name);
+    if (key == address_keys.front() && !CheckName(daemon, *address, findings)) break;
+    if (address->port == 0) continue;
+    for (const auto& [other, other_name] : *taken) {
+      const bool meet =
+          other.host == address->host || IsAnyHost(other.host) || IsAnyHost(address->host);
+      if (!meet || other.port != address->port || other_name == name) continue;
+      findings->Problem(fmt::format("{} and {} both name port {}", other_name, name, other.port),
+                        "change one of them");
+    }
+    taken->emplace(*address, name);
+    CheckPort(daemon, name, *address, findings);
+  }
+  return Status::Ok();
+}
+
+Status CheckFolders(std::string_view key, const Configuration& conf, uid_t user,
+                    Findings* findings) {
+  ASSIGN_OR_RETURN(const auto list, conf.GetRaw(key));
+  for (std::string entry : SplitList(list.value_or(""))) {
+    if (entry.starts_with('[')) entry.erase(0, entry.find(']') + 1);  // "[SSD]file:///a"
+    ASSIGN_OR_RETURN(const UriParts parts, ParseUri(entry));
+    CheckFolder(std::string(key), parts.path, user, findings);
+  }
+  return Status::Ok();
+}
+
+}  // namespace
+
+std::vector<std::string> DaemonNames() {
+  std::vector<std::string> names;
+  for (const auto& [name, needs] : NeedsOfDaemons()) names.push_back(name);
+  return names;
+}
+
+Status CheckDaemons(const std::vector<std::string>& daemons, const Configuration& conf,
+                    Findings* findings) {
+  if (daemons.empty()) return Status::Ok();
+  ASSIGN_OR_RETURN(const std::string secret, conf.Get(keys::kClusterSecretFile));
+  const uid_t user = CheckSecret(secret, findings);
+  RETURN_IF_ERROR(CheckFolders(keys::kLogDir.name, conf, user, findings));
+  std::map<HostPort, std::string> taken;
+  for (const std::string& daemon : daemons) {
+    Configuration own = conf;
+    if (daemon == "namenode") {
+      ASSIGN_OR_RETURN(own, AsNameNodeReads(conf));
+    }
+    RETURN_IF_ERROR(CheckAddresses(daemon, own, &taken, findings));
+    for (const std::string_view key : NeedsOfDaemons().at(daemon).folders) {
+      RETURN_IF_ERROR(CheckFolders(key, own, user, findings));
+    }
+  }
+  return Status::Ok();
+}
+
+void CheckLocalCluster(const ClusterOptions& options, Findings* findings) {
+  const bool exists = !options.dir.empty();
+  if (exists)
+    CheckFolder("--dir", options.dir, CheckSecret(ClusterPaths(options.dir).secret, findings),
+                findings);
+  std::string stopped;
+  for (const DaemonSpec& spec : ClusterDaemons(options, /*with_yarn=*/true)) {
+    if (exists && LocalDaemon(options, spec).Running()) continue;
+    stopped += (stopped.empty() ? "" : ", ") + spec.name;
+    for (const DaemonSpec::Port& port : spec.ports) {
+      CheckPort(spec.kind, "--base-port of `tusk cluster start`", {spec.address, port.number},
+                findings);
+    }
+  }
+  if (exists && !stopped.empty())
+    findings->Problem("not running: " + stopped, "tusk cluster start --dir " + options.dir);
+}
+
+}  // namespace tusk::cli

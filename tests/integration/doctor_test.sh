@@ -1,0 +1,50 @@
+#!/usr/bin/env bash
+# `tusk doctor` finds nothing on a sound cluster, and names each fault with its cure.
+# Names, rights and upgrades need several machines and users: debian_package_test.sh has those.
+# TIMEOUT: 120 s
+. "$(dirname "$0")/../lib/cluster.sh"
+
+# The PATH is a known one, because the machine may have a Tusk installed.
+mkdir "$scratch/bin"
+ln -s "$(command -v tar)" "$scratch/bin"
+doctor() { PATH=$TUSK_BIN:$scratch/bin tusk doctor "$@" >&2; }
+finds() {  # SENTENCE ARGUMENT...
+  expect_failure doctor "${@:2}"
+  expect_contains "$failure" "$1"
+}
+
+start_cluster --workers 2 --ha
+said=$(doctor 2>&1) || fail "a sound cluster has problems: $said"
+expect_contains "$said" "Daemons that answer: 10"
+expect_contains "$said" "no C++ compiler on the PATH"
+doctor namenode resourcemanager
+
+finds "dfs.replication is 5, and DataNodes in service are 2: lower it" -D dfs.replication=5
+finds "process $(pid_of resourcemanager) (tusk-resourcema): stop that process, or change dfs.datanode.address" \
+  -D "dfs.datanode.address=$(conf_value yarn.resourcemanager.address)" datanode
+finds "both name port 9866" -D dfs.datanode.ipc.address=127.0.0.1:9866 datanode
+finds "is in the way of" -D "dfs.datanode.data.dir=[SSD]file://$cluster/cluster.xml/data" datanode
+finds "gardener is no daemon" gardener
+(ulimit -n 256; finds "may have only 256 open files")
+chmod 644 "$cluster/conf/cluster.secret"
+finds "chmod 600 $cluster/conf/cluster.secret"
+chmod 600 "$cluster/conf/cluster.secret"
+if unshare --mount true 2>/dev/null; then
+  mkdir "$scratch/small"
+  expect_failure unshare --mount sh -ec 'mount -t tmpfs -o size=8m tmpfs "$0"
+    tusk doctor -D "dfs.datanode.data.dir=$0/data" datanode >&2' "$scratch/small"
+  expect_contains "$failure" "has only 8 MB free: make room"
+fi
+
+install /bin/true "$scratch/bin/hdfs"
+expect_contains "$(doctor 2>&1)" "hides $scratch/bin/hdfs: call that one by its path"
+install /bin/true "$scratch/bin/tusk"
+finds "two installations are on the PATH, and $TUSK_BIN/tusk hides $scratch/bin/tusk"
+rm "$scratch/bin/tusk"
+
+kill_hard "$(cut -d ' ' -f 1 "$cluster/run/journalnode-jn1.pid")"
+finds "the JournalNode at 127.0.0.1:"
+expect_contains "$failure" "not running: journalnode-jn1: tusk cluster start --dir"
+tusk cluster stop --dir "$cluster" >/dev/null
+finds "the NameNode does not serve"
+echo "$failure"
