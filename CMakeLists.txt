@@ -3,6 +3,7 @@ project(tusk VERSION 0.1.0 LANGUAGES CXX C)
 
 option(TUSK_TESTS "Build unit and integration tests" ON)
 option(TUSK_BENCH "Build the benchmarks below bench/" OFF)
+option(TUSK_WERROR "Take the compiler's warnings for errors" ON)
 option(TUSK_ANALYZE "Build with clang's -Wthread-safety" OFF)
 option(TUSK_FUZZ "Have the target `fuzzers`: needs clang and its libFuzzer" OFF)
 set(TUSK_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, for instance address,undefined")
@@ -24,3 +25,5 @@ tusk_folders(
 include(CMakePackageConfigHelpers)
 write_basic_package_version_file(${PROJECT_BINARY_DIR}/cmake/TuskConfigVersion.cmake
                                  COMPATIBILITY SameMajorVersion)
+
+include(cmake/TuskInstall.cmake)

@@ -10,7 +10,7 @@ set(CMAKE_VISIBILITY_INLINES_HIDDEN ON)
 set(CMAKE_CXX_FLAGS_RELEASE "-O2")
 set(CMAKE_CXX_FLAGS_DEBUG "-O1 -g1")
 
-add_compile_options(-Wall -Wextra -Werror -Wno-missing-field-initializers -fno-omit-frame-pointer)
+add_compile_options(-Wall -Wextra $<$<BOOL:${TUSK_WERROR}>:-Werror> -Wno-missing-field-initializers -fno-omit-frame-pointer)
 add_link_options(-Wl,--as-needed)
 
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Installs what Tusk needs from Debian 12, as far as it is missing: install_deps.sh [--deep] [--dry-run]
+# Installs what Tusk needs from Debian 12, as far as it is missing: install_deps.sh [--build|--deep] [--dry-run]
 #   (nothing)   what building and testing need
+#   --build     only what building a package needs
 #   --deep      also what `./check --deep` needs: clang 19 for sanitizers, analysis and fuzzers
 #   --dry-run   only says what is missing; exit code 1 when something is
 # Works as root or with sudo. Runs apt-get only when something is missing.
@@ -8,7 +9,7 @@ set -euo pipefail
 
 packages=(
   # compilers and tools
-  g++ cmake ninja-build ccache mold python3 git ca-certificates clang-format-19
+  g++ cmake ninja-build python3
   # inside protocols and messages
   protobuf-compiler libprotobuf-dev libgrpc++-dev protobuf-compiler-grpc
   # storage, sums and codecs
@@ -17,19 +18,20 @@ packages=(
   libssl-dev libboost-dev libboost-filesystem-dev
   # text, logs, configuration
   libspdlog-dev libpugixml-dev nlohmann-json3-dev
-  # tests
-  libgtest-dev libgmock-dev procps
 )
-deep=(clang-19 libclang-rt-19-dev llvm-19)
+developing=(ccache mold git ca-certificates clang-format-19 libgtest-dev libgmock-dev procps python3-venv zsh)
+deep=(clang-19 libclang-rt-19-dev llvm-19 debootstrap)
 
 dry_run=no
 for option in "$@"; do
   case $option in
+    --build) developing=() ;;
     --deep) packages+=("${deep[@]}") ;;
     --dry-run) dry_run=yes ;;
     *) echo "install_deps.sh: unknown option $option" >&2; exit 2 ;;
   esac
 done
+packages+=("${developing[@]}")
 
 if ! command -v dpkg-query >/dev/null; then
   echo "install_deps.sh: this is not Debian; it needs: ${packages[*]}" >&2

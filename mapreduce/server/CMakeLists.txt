@@ -49,7 +49,11 @@ file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/libtusk.cc "// Everything is in the parts
 add_library(libtusk SHARED ${CMAKE_CURRENT_BINARY_DIR}/libtusk.cc)
 set_target_properties(libtusk PROPERTIES OUTPUT_NAME tusk EXPORT_NAME tusk)
 target_compile_features(libtusk INTERFACE cxx_std_20)
-target_include_directories(libtusk INTERFACE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/include)
+target_include_directories(libtusk INTERFACE $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>
+                                             $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>)
+# With a RUNPATH, unlike an RPATH, the library that a job brings along goes before whatever lies at
+# the path of its build on a worker.
+target_link_options(libtusk INTERFACE $<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:LINKER:--enable-new-dtags>)
 foreach(part ${libtusk_parts})
   target_link_libraries(libtusk PRIVATE -Wl,--whole-archive $<TARGET_FILE:${part}>
                                         -Wl,--no-whole-archive)
@@ -68,7 +72,6 @@ add_library(Tusk::tusk ALIAS libtusk)
 
 # libtusk before the static parts: what both have (the registry of operators above all) is libtusk's.
 add_library(tusk_runner MODULE ${CMAKE_CURRENT_BINARY_DIR}/libtusk.cc)
-set_target_properties(tusk_runner PROPERTIES BUILD_RPATH "$ORIGIN" INSTALL_RPATH "$ORIGIN")
 target_link_libraries(tusk_runner PRIVATE libtusk -Wl,--whole-archive $<TARGET_FILE:mapreduce_server>
                                           -Wl,--no-whole-archive mapreduce_server)
 if(NOT TUSK_SANITIZE)

@@ -1,0 +1,53 @@
+# What a user gets: the one list behind `cmake --install`, the wheel and the Debian package.
+# docs/install.md shows the tree. Every path in it is relative, so it can be moved as a whole.
+set(home lib/tusk)  # It is laid out as a build folder is (common/base/installation.h).
+set(daemons tusk-namenode tusk-journalnode tusk-datanode tusk-resourcemanager tusk-nodemanager)
+set(commands tusk hdfs yarn mapred hadoop)
+set(built_in_jobs streaming wordcount teragen terasort teravalidate lrgen lr-mapreduce lr-rdd)
+
+# Links targets so that they find their libraries below `paths` in both trees, without relinking.
+function(tusk_finds_libraries paths)
+  set_target_properties(${ARGN} PROPERTIES INSTALL_RPATH "${paths}" BUILD_WITH_INSTALL_RPATH ON
+                                           INSTALL_RPATH_USE_LINK_PATH ON)
+endfunction()
+tusk_finds_libraries("$ORIGIN/../lib/bundled" tusk ${daemons})
+tusk_finds_libraries("$ORIGIN/bundled;$ORIGIN" libtusk tusk_runner)
+tusk_finds_libraries("$ORIGIN/../../lib" ${built_in_jobs})
+# An RPATH, unlike a RUNPATH, also serves the libraries' own needs, so these are bundled unchanged.
+foreach(target tusk ${daemons} libtusk tusk_runner)
+  target_link_options(${target} PRIVATE LINKER:--disable-new-dtags)
+endforeach()
+
+# Programs and libraries.
+install(TARGETS tusk ${daemons} DESTINATION ${home}/bin)
+install(TARGETS tusk-container-launcher tusk-container-executor DESTINATION ${home}/bin)
+install(TARGETS ${built_in_jobs} DESTINATION ${home}/bin/examples)
+install(TARGETS libtusk EXPORT TuskTargets DESTINATION ${home}/lib
+        INCLUDES DESTINATION include include/tusk/detail)
+install(TARGETS tusk_runner DESTINATION ${home}/lib)
+
+# A wheel cannot hold links, so it has a copy of this program in the place of each link in bin/.
+tusk_program(tusk-front SRCS packaging/front_main.cc)
+install(TARGETS tusk-front DESTINATION ${home}/bin)
+
+# The CMake package.
+install(EXPORT TuskTargets NAMESPACE Tusk:: DESTINATION lib/cmake/Tusk)
+install(FILES ${PROJECT_BINARY_DIR}/cmake/TuskConfig.cmake ${PROJECT_BINARY_DIR}/cmake/TuskConfigVersion.cmake
+        DESTINATION lib/cmake/Tusk)
+install(DIRECTORY include/tusk DESTINATION include)
+
+# What people read and copy.
+install(DIRECTORY conf DESTINATION share/tusk)
+install(DIRECTORY examples DESTINATION share/tusk USE_SOURCE_PERMISSIONS
+        PATTERN CMakeLists.txt EXCLUDE PATTERN *_test.cc EXCLUDE PATTERN __pycache__ EXCLUDE)
+install(DIRECTORY tests/out_of_tree/initials DESTINATION share/tusk/examples)
+install(FILES README.md DESTINATION share/doc/tusk)
+install(DIRECTORY docs DESTINATION share/doc/tusk)
+foreach(command ${commands})
+  install(FILES packaging/completions/tusk.sh DESTINATION share/bash-completion/completions RENAME ${command})
+endforeach()
+install(FILES packaging/completions/_tusk DESTINATION share/zsh/site-functions)
+
+# What is known only after the build: other headers, bundled libraries, the version.
+configure_file(cmake/TuskInstallDerived.cmake.in cmake/TuskInstallDerived.cmake @ONLY)
+install(SCRIPT ${PROJECT_BINARY_DIR}/cmake/TuskInstallDerived.cmake)

@@ -1,0 +1,94 @@
+"""Builds Tusk and installs it into a folder, from which the wheel or the Debian package is packed.
+
+TUSK_BUILD_DIR names a finished build that is taken as it is. Without it, the sources are built in build/package.
+What goes wrong ends the process with one line.
+"""
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+from typing import NamedTuple
+
+ROOT = Path(__file__).resolve().parent.parent
+BUILD_MB = 1000  # Objects and precompiled headers need that much room.
+STAGE_MB = 150
+COMPILER_BYTES = 3 << 29  # One compiler takes up to 1.5 GB of memory.
+
+# For each GLIBCXX_3.4.N: the GCC that brought it, and the oldest glibc 2.N whose distributions all have it.
+LIBSTDCXX = {29: (11, 34), 30: (12, 35), 31: (13, 38), 32: (13, 38), 33: (14, 39), 34: (15, 42)}
+
+
+class OldestSystem(NamedTuple):
+    glibc_minor: int
+    gcc: int
+
+
+def version() -> str:
+    return subprocess.check_output(["sh", ROOT / "packaging/version"], text=True).strip()
+
+
+def run(*command: object, quiet: bool = False) -> None:
+    words = [str(word) for word in command]
+    if shutil.which(words[0]) is None:
+        sys.exit(f"tusk: {words[0]} is not on the PATH: install it")
+    if subprocess.run(words, stdout=subprocess.DEVNULL if quiet else sys.stderr).returncode != 0:
+        sys.exit(f"tusk: `{' '.join(words)}` failed: the lines above say why")
+
+
+def require_room(folder: Path, megabytes: int, cure: str) -> None:
+    free = shutil.disk_usage(folder).free >> 20
+    if free < megabytes:
+        sys.exit(f"tusk: {folder} has {free} MB free and {megabytes} MB are needed: make room, or {cure}")
+
+
+def require_packages() -> None:
+    """Stops before anything is compiled. On systems without dpkg, CMake names what it misses."""
+    if sys.platform != "linux":
+        sys.exit(f"tusk: it runs on Linux only, and this is {sys.platform}: use a virtual machine or WSL")
+    if shutil.which("dpkg-query") is None:
+        return
+    command = ["bash", str(ROOT / "scripts/install_deps.sh"), "--build", "--dry-run"]
+    said = subprocess.run(command, stdout=subprocess.PIPE, text=True).stdout.strip()
+    if said.startswith("Missing: "):
+        missing = said.removeprefix("Missing: ")
+        sys.exit(f"tusk: the build lacks packages; as root: apt-get update && apt-get install -y {missing}")
+
+
+def build() -> Path:
+    """Returns the folder of a finished build."""
+    if given := os.environ.get("TUSK_BUILD_DIR"):
+        if not (ROOT / given / "bin/tusk").exists():
+            sys.exit(f"tusk: TUSK_BUILD_DIR={given} holds no finished build: build there first, or unset it")
+        return ROOT / given
+    require_packages()
+    folder = ROOT / "build/package"
+    if not folder.exists():
+        require_room(ROOT, BUILD_MB, "build on another disk (pip clones into TMPDIR)")
+    memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
+    jobs = max(1, min(len(os.sched_getaffinity(0)), memory // COMPILER_BYTES))
+    # A newer compiler's new warnings must not stop an installation.
+    run("cmake", "-S", ROOT, "-B", folder, "--preset", "release", "-DTUSK_TESTS=OFF", "-DTUSK_WERROR=OFF")
+    run("cmake", "--build", folder, "--parallel", os.environ.get("CMAKE_BUILD_PARALLEL_LEVEL") or jobs)
+    return folder
+
+
+def stage(prefix: Path) -> None:
+    """Installs Tusk below `prefix`, readable by all."""
+    os.umask(0o022)
+    os.environ.pop("DESTDIR", None)
+    prefix.mkdir(parents=True, exist_ok=True)
+    require_room(prefix, STAGE_MB, "set TMPDIR to another disk")
+    run("cmake", "--install", build(), "--prefix", prefix, "--strip", quiet=True)
+
+
+def oldest_system(prefix: Path) -> OldestSystem:
+    """Returns what the installed files need, by the versions of the symbols that they ask for."""
+    files = [str(path) for path in (prefix / "lib/tusk").glob("*/**/*") if path.is_file()]
+    asked = subprocess.check_output(["objdump", "-p", *files], text=True)
+    glibc = max(int(minor) for minor in re.findall(r"\bGLIBC_2\.(\d+)", asked))
+    cxx = max(int(minor) for minor in re.findall(r"\bGLIBCXX_3\.4\.(\d+)", asked))
+    gcc, glibc_beside = LIBSTDCXX[min(max(cxx, min(LIBSTDCXX)), max(LIBSTDCXX))]
+    return OldestSystem(max(glibc, glibc_beside), gcc)

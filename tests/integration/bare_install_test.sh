@@ -1,0 +1,49 @@
+#!/usr/bin/env bash
+# On a bare Debian 12 and a bare Debian 13, the wheel counts words within 20 s of `pip install`, without a compiler.
+# On Debian 12, pip also builds the last commit from a git URL, with the packages that its first refusal names.
+# It fetches two systems and compiles everything, so it runs only with TUSK_DEEP=1.
+# TIMEOUT: 3000 s
+. "$(dirname "$0")/../lib/cluster.sh"
+. "$(dirname "$0")/../lib/packages.sh"
+[ -n "${TUSK_DEEP:-}" ] && [ "$(id -u)" = 0 ] || { echo "SKIPPED: it needs TUSK_DEEP=1 and root"; exit 77; }
+
+# Runs a line of shell in $root. Its mounts and processes end with it.
+inside() {
+  unshare --mount --pid --fork --kill-child sh -ec 'mount -t proc proc "$0/proc"; mount --rbind /dev "$0/dev"
+    exec chroot "$0" env -i -C /root HOME=/root PATH=/root/lab/bin:/usr/sbin:/usr/bin DEBIAN_FRONTEND=noninteractive \
+      PIP_CERT=/root/trusted.crt bash -ec "$1"' "$root" "$1"
+}
+
+# Installs into a fresh virtual environment and counts words. Sets $took_ms.
+install_and_count() {  # WHAT PIP INSTALLS
+  quietly inside 'rm -rf lab cluster; /usr/bin/python3 -m venv lab'
+  local began
+  began=$(date +%s%3N)
+  quietly inside "pip install $1; tusk cluster start --dir cluster --base-port $(free_base_port)
+    export HADOOP_CONF_DIR=/root/cluster/conf
+    echo to be or not to be | hdfs dfs -put - /text; tusk job run wordcount /text /counts
+    hdfs dfs -cat '/counts/part-*' >counts"
+  took_ms=$(($(date +%s%3N) - began))
+  expect_equal "$(sort "$root/root/counts" | xargs)" "be 2 not 1 or 1 to 2"
+  echo "$suite, pip install $1: the first result after $took_ms ms"
+}
+
+make_wheel
+echo "the wheel has $(stat -c %s "$wheel") bytes"
+for suite in trixie bookworm; do
+  root=$scratch/$suite
+  bare_debian $suite "$root"
+  cp /etc/ssl/certs/ca-certificates.crt "$root/root/trusted.crt"
+  cp "$wheel" "$root/root"
+  quietly inside 'apt-get update; apt-get install -y --no-install-recommends python3-venv; ! command -v c++'
+  install_and_count "${wheel##*/}"
+  [ "$took_ms" -lt 20000 ] || fail "that is more than 20 s"
+done
+
+git clone -q "$sources" "$root/root/clone"
+quietly inside 'apt-get install -y --no-install-recommends git'
+expect_failure inside 'pip install --force-reinstall git+file:///root/clone'
+cure=$(sed -n 's/.*the build lacks packages; as root: //p' <<<"$failure")
+expect_contains "$cure" "apt-get install -y g++ cmake"
+quietly inside "$cure"
+install_and_count git+file:///root/clone

@@ -1,0 +1,97 @@
+#!/usr/bin/env bash
+# The wheel, installed by pip and by uv, and a moved `cmake --install` need nothing of the build folder. A C++ job that
+# was built against one of them runs on workers of another, with the library that it brings.
+# TIMEOUT: 400 s
+. "$(dirname "$0")/../lib/cluster.sh"
+. "$(dirname "$0")/../lib/jobs.sh"
+. "$(dirname "$0")/../lib/packages.sh"
+
+make_wheel
+venv="$scratch/my venv"
+python3 -m venv --without-pip "$venv"
+quietly "$tools/pip" --python "$venv/bin/python" install --no-index "$wheel"
+quietly env UV_TOOL_DIR="$scratch/uv/tools" UV_TOOL_BIN_DIR="$scratch/uv/bin" \
+  "$tools/uv" tool install --offline --no-cache --python "$tools/python" "$wheel"
+quietly cmake --install "$TUSK_BUILD_DIR" --prefix "$scratch/first"
+mv "$scratch/first" "$scratch/moved"
+for bin in "$venv/bin" "$scratch/uv/bin" "$scratch/moved/bin"; do
+  for command in tusk hdfs yarn mapred hadoop; do
+    expect_contains "$("$bin/$command" version)" "Tusk $("$sources/packaging/version")"
+  done
+  expect_contains "$("$bin/tusk-journalnode" --help)" "Keeps the edit log"
+done
+loaded=$(find "$venv/lib/tusk/bin" "$venv"/lib/tusk/lib/*.so -type f -exec ldd {} + | grep -F '=>')
+expect_equal "$(grep -vF "=> $venv/" <<<"$loaded" | grep -vE 'lib(c|m|stdc\+\+|gcc_s|pthread|dl|rt|resolv)\.so' || true)" \
+  "" "libraries of the system"
+expect_equal "$(grep -rlF "$sources" "$venv/lib/cmake" || true)" "" "files that name the sources"
+
+PATH=$scratch/uv/bin:$PATH
+start_cluster --workers 2
+echo "alpha be gamma alpha" | hdfs dfs -put - /text
+quietly cmake -G Ninja -S "$venv/share/tusk/examples/initials" -B "$scratch/b" -DCMAKE_PREFIX_PATH="$("$venv/bin/tusk" prefix)"
+quietly cmake --build "$scratch/b"
+program=$scratch/b/initials
+runs() {  # MODE OUTPUT
+  quietly tusk job run --mode "$1" "$program" /text "$2" 3
+  expect_equal "$(hdfs dfs -cat "$2/part-*" | sort | xargs)" "a 2 g 1"
+}
+expect_libraries() { expect_equal "$(hdfs dfs -find / -name libtusk.tar | wc -l)" "$1" "libraries in the DFS"; }
+
+# The same version in two folders is kept once, and another version beside it.
+quietly tusk job run wordcount /text /counts
+runs disk /same
+expect_libraries 1
+echo "another version" >>"$venv/lib/tusk/lib/libtusk.so"
+runs memory /other
+expect_libraries 2
+
+# A runner has loaded nothing from any installation, though all of them are within its reach.
+printf '#!/bin/sh\ncat >/dev/null\ngrep -E "lib(tusk|grpc)" /proc/$PPID/maps\n' >"$scratch/loaded.sh"
+quietly "$scratch/moved/bin/mapred" streaming -D mapreduce.job.reduces=0 -files "$scratch/loaded.sh" -mapper loaded.sh \
+  -input /text -output /loaded
+loaded=$(hdfs dfs -cat '/loaded/part-*')
+expect_contains "$loaded" libtusk.tar/bundled/libgrpc
+expect_equal "$(grep -vF "$cluster/workers/" <<<"$loaded" || true)" "" "loaded from elsewhere"
+
+refused() {  # PROGRAM SENTENCE
+  chmod +x "$1"
+  expect_failure "$scratch/uv/bin/tusk" job run "$1" /text /refused 3
+  expect_contains "$failure" "$2"
+  echo "$failure"
+}
+{ head -c 18 "$program"; printf '\026\000'; tail -c +21 "$program"; } >"$scratch/mainframe"
+refused "$scratch/mainframe" "was built for another processor: build it for $(uname -m)"
+sed 's/GLIBC_2\.34/GLIBC_2.99/' "$program" >"$scratch/modern"
+refused "$scratch/modern" "the program needs GLIBC_2.99, and worker 127.0.10."
+expect_failure env PATH="$scratch/uv/bin" tusk job run "$venv/share/tusk/examples/initials/initials.cc"
+expect_contains "$failure" "no C++ compiler: apt-get install g++"
+sed -i 's/tusk-job-protocol:1;/tusk-job-protocol:9;/' "$venv/lib/tusk/lib/libtusk.so"
+refused "$program" "speaks job protocol 9 while this Tusk speaks 1"
+
+# Without the installation that it was built against, a program gets the submitter's library.
+quietly "$tools/pip" --python "$venv/bin/python" uninstall -y tusk-hadoop
+expect_equal "$(find "$venv" -type f -ipath "$venv/*tusk*")" "" "left by pip uninstall"
+runs disk /orphan
+expect_nothing_left
+
+# Both shells complete commands, options and paths.
+completed() {
+  bash -c '. "$(tusk prefix)/share/bash-completion/completions/$1"
+    COMP_WORDS=("$@") COMP_CWORD=$(($# - 1)); _tusk_complete; echo "${COMPREPLY[*]}"' bash "$@"
+}
+hdfs dfs -touchz '/odd $(name)'
+expect_equal "$(completed tusk doc)" doctor
+expect_equal "$(completed tusk cluster sta)" "start status"
+expect_equal "$(completed tusk cluster start --wor)" --workers
+expect_equal "$(completed hdfs dfs -mkd)" -mkdir
+expect_equal "$(completed hdfs dfs -ls /cou)" /counts/
+expect_equal "$(completed hdfs dfs -cat /od)" '/odd\ \$\(name\)'
+cat >"$scratch/typing.zsh" <<'END'
+zmodload zsh/zpty
+zpty shell zsh -f -i
+zpty -w shell 'fpath=("$(tusk prefix)/share/zsh/site-functions" $fpath); autoload compinit; compinit -u -D; echo $((6*7))ready'
+zpty -r shell seen '*42ready*'
+zpty -w shell $'hdfs dfs -cat /te\t'
+zpty -r shell seen '*alpha be gamma*'
+END
+TERM=vt100 timeout 30 zsh -f "$scratch/typing.zsh" || fail "zsh does not complete a path"
