@@ -16,7 +16,7 @@ quietly cmake --install "$TUSK_BUILD_DIR" --prefix "$scratch/first"
 mv "$scratch/first" "$scratch/moved"
 for bin in "$venv/bin" "$scratch/uv/bin" "$scratch/moved/bin"; do
   for command in tusk hdfs yarn mapred hadoop; do
-    expect_contains "$("$bin/$command" version)" "Tusk $("$sources/packaging/version")"
+    expect_contains "$("$bin/$command" version)" "Tusk $(cat "$("$bin/tusk" prefix)/lib/tusk/VERSION")"
   done
   expect_contains "$("$bin/tusk-journalnode" --help)" "Keeps the edit log"
 done

@@ -15,7 +15,7 @@ give_system() {  # HOST BASE
     mount -t proc proc proc; mount --rbind /dev dev; mount -t tmpfs -o mode=755 tmpfs run; mount -t tmpfs tmpfs tmp
     mount --bind "$1" srv
     mount -t tmpfs tmpfs var/lib/apt/lists
-    cat /etc/hosts >etc/hosts
+    cp --remove-destination /etc/hosts etc/hosts
     mkdir -p run/systemd/system
     install "$2" usr/sbin/systemctl' "$system" "$scratch/shelf" "$sources/tests/lib/systemctl"
 }
