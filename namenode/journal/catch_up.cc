@@ -6,11 +6,13 @@
 
 namespace tusk::namenode {
 
-void CatchUp::Start(const std::string& peer, const std::string& cluster_id) {
-  if (peer_ != nullptr) return;
-  peer_ = dial_(peer);
+void CatchUp::After(const JournalRequest& request, JournalVerdict verdict) {
+  const bool from_writer =
+      verdict == JournalVerdict::kOk || verdict == JournalVerdict::kMissingEdits;
+  if (request.catch_up.empty() || !from_writer || peer_ != nullptr) return;
+  peer_ = dial_(request.catch_up);
   if (peer_ == nullptr) return;
-  cluster_id_ = cluster_id;
+  cluster_id_ = request.cluster_id;
   began_at_ = node_->log().committed();
   ReadMore();
 }

@@ -25,8 +25,8 @@ class CatchUp {
       : node_(node), dial_(std::move(dial)), executor_(executor) {}
   ~CatchUp() { guard_->Stop(); }
 
-  // Nothing while an attempt is under way.
-  void Start(const std::string& peer, const std::string& cluster_id);
+  // Begins when the request names a peer and came from the writer, unless an attempt is under way.
+  void After(const JournalRequest& request, JournalVerdict verdict);
 
  private:
   void ReadMore();

@@ -251,9 +251,11 @@ void QuorumJournal::FeedLocked(size_t i, bool tick, Outbox* out) {
     request.member = member.state.member;
     const TxId before = window_.before().txid;
     if (begins_ && member.state.empty) member.held = std::max(member.held, before);
-    if (member.held < before) {
-      request.catch_up = SourceForLocked(i);
-    } else if (member.held < window_.last().txid) {
+    const bool lags = member.held < before;
+    if (lags) request.catch_up = SourceForLocked(i);
+    // It may hold what lies before the window, while no living peer knows that to be committed.
+    const bool may_fit = !lags || (member.state.last.txid >= before && now >= member.next_beat);
+    if (may_fit && std::max(member.held, before) < window_.last().txid) {
       EditWindow::Part part = window_.Behind(member.held, options_.message_bytes);
       request.before = part.before;
       request.begins = begins_;

@@ -134,12 +134,9 @@ void QuorumJournal::OpenLocked(Outbox* out) {
                .payload = options_.first_record},
               &frame);
   window_.Add(frame);
-  const TxId before = window_.before().txid;
   for (Member& member : members_) {
     member.held = member.known ? std::min(member.state.committed, committed_) : TxId(0);
-    // It may hold the edit before our first without knowing that it counts; if not, it says so.
-    if (member.known && member.state.last.txid >= before)
-      member.held = std::max(member.held, before);
+    member.next_beat = TimePoint();
   }
   FeedAllLocked(/*tick=*/false, out);
 }

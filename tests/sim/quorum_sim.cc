@@ -67,6 +67,11 @@ class QuorumRun final : public SimRun {
         return namenodes_[writer]->GiveUp();
       case 3:
         return Purge();
+      case 4:
+        // One short turn after the other leaves the journals with tails that contradict each other.
+        Count("times in which every writer stumbles");
+        for (const auto& each : namenodes_) each->StumbleUntil(world_.now() + seconds(10));
+        return Go(seconds(10));
       default:
         return world_.Chance(0.6) ? FaultOfJournal(time) : FaultOfNetwork(time);
     }

@@ -144,8 +144,7 @@ std::optional<JournalAnswer> SimJournal::Handle(const JournalRequest& request) {
   replaced_ = replaced_ && admitted_;
   witness_->Answered(node_, std::chrono::duration_cast<Duration>(lease_ / clock_.rate()), *journal_,
                      request, answer);
-  if (answer.verdict == namenode::JournalVerdict::kOk && !request.catch_up.empty())
-    catch_up_->Start(request.catch_up, request.cluster_id);
+  catch_up_->After(request, answer.verdict);
   return answer;
 }
 

@@ -74,12 +74,23 @@ void SimWriter::GiveUp() {
   if (journal_ != nullptr) journal_->GiveUp();
 }
 
+void SimWriter::MaybeStumble() {
+  if (world_->now() >= stumbles_until_ || !world_->Chance(0.6)) return;
+  for (int journal = 0; journal < kJournals; ++journal) {
+    if (world_->Chance(0.5)) world_->Cut(node_, journal, milliseconds(20));
+  }
+  world_->After(node_, world_->Between(Duration(0), milliseconds(20)), [this, life = life_] {
+    if (life == life_) Restart(milliseconds(30));
+  });
+}
+
 void SimWriter::Purge(TxId upto) {
   if (journal_ != nullptr) journal_->PurgeUpTo(upto);
 }
 
 void SimWriter::Recover(uint64_t epoch) {
   epoch_ = epoch;
+  MaybeStumble();
   journal_->Recover(position_, [this, life = life_](const StatusOr<TxId>& end) {
     if (life != life_) return;
     if (!end.ok()) {
@@ -129,6 +140,7 @@ void SimWriter::Write() {
                    .payload = payloads.back()},
                   &batch.frames);
     }
+    MaybeStumble();
     const TxId first = batch.first;
     journal_->Append(std::move(batch), [this, life, first, payloads](const Status& status) {
       if (life != life_) return;

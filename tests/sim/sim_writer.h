@@ -37,6 +37,8 @@ class SimWriter {
   // The process dies, and comes back after `pause`.
   void Restart(Duration pause);
   void GiveUp();
+  // Until then it often dies in the middle of a step, which has reached only some journals.
+  void StumbleUntil(TimePoint end) { stumbles_until_ = end; }
 
   bool HoldsLease() const { return journal_ != nullptr && journal_->HoldsLease(); }
   TxId position() const { return position_; }
@@ -49,6 +51,7 @@ class SimWriter {
   void ReadOn(TxId end);
   void Write();
   void Follow();
+  void MaybeStumble();
 
   SimRun* const run_;
   World* const world_;
@@ -63,6 +66,7 @@ class SimWriter {
   int life_ = 0;  // grows with each process: late events of older ones do nothing
   uint64_t epoch_ = 0;
   TxId position_;  // all up to here was seen and counts
+  TimePoint stumbles_until_;
   int64_t written_ = 0;
 };
 

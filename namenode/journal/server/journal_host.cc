@@ -67,8 +67,7 @@ class JournalHost::Hosted {
   StatusOr<std::string> Handle(const JournalRequest& request) {
     RETURN_IF_ERROR(Open());
     const JournalAnswer answer = node_->Handle(request);
-    if (answer.verdict == JournalVerdict::kOk && !request.catch_up.empty())
-      catch_up_->Start(request.catch_up, request.cluster_id);
+    catch_up_->After(request, answer.verdict);
     return PackAnswer(answer);
   }
 
