@@ -1,6 +1,9 @@
 #include "cli/commands/cluster/cluster.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
+#include <filesystem>
 #include <functional>
 #include <set>
 #include <thread>
@@ -8,6 +11,9 @@
 #include "cli/commands/cluster/readiness.h"
 #include "cli/commands/cluster/site_files.h"
 #include "common/base/random.h"
+#include "common/config/configuration.h"
+#include "common/config/namenode_keys.h"
+#include "common/config/yarn_keys.h"
 #include "common/io/env.h"
 #include "common/net/socket.h"
 
@@ -99,6 +105,31 @@ Status PrepareNameNode(const ClusterOptions& options, const DaemonSpec& namenode
   const bool has_own_log = !IsEmptyFolder(namenode.folder + "/current/edits");
   return options.ha && has_own_log ? RunNameNode(options, namenode, {"-initializeSharedEdits"})
                                    : Status::Ok();
+}
+
+// On a full disk the daemons of a new cluster would start, and never become ready.
+Status CheckRoom(const ClusterOptions& options) {
+  Configuration conf;
+  for (const auto& [key, value] : options.overrides) conf.Set(key, value, "-D");
+  ASSIGN_OR_RETURN(const int64_t reserved, conf.Get(keys::kResourceReserved));
+  ASSIGN_OR_RETURN(const double most_percent, conf.Get(keys::kMaxDiskUtilization));
+  std::error_code error;
+  std::filesystem::path there = options.dir;
+  while (there.has_relative_path() && !std::filesystem::exists(there, error))
+    there = there.parent_path();
+  const std::filesystem::space_info disk = std::filesystem::space(there, error);
+  if (error || disk.capacity == 0) return Status::Ok();
+  if (disk.available < static_cast<uintmax_t>(reserved) && !conf.IsSet(keys::kNameDirs.name)) {
+    return ResourceExhaustedError(fmt::format(
+        "{} has {} MB free, and a NameNode needs more than {} MB: make room, or take another --dir",
+        options.dir, disk.available >> 20, reserved >> 20));
+  }
+  const double percent =
+      100 - 100 * static_cast<double>(disk.available) / static_cast<double>(disk.capacity);
+  if (percent <= most_percent || !HasYarn()) return Status::Ok();
+  return ResourceExhaustedError(fmt::format(
+      "the disk of {} is {:.0f} % full, so workers would take no jobs: make room, or add -D {}=100",
+      options.dir, percent, keys::kMaxDiskUtilization.name));
 }
 
 // Starts the daemons of a cluster that do not run.
@@ -232,6 +263,8 @@ Status LocalCluster::Start(const ClusterOptions& given) {
   const ClusterPaths paths(options.dir);
   ASSIGN_OR_RETURN(const auto former, LoadOptions(options.dir));
   if (!former.has_value()) RETURN_IF_ERROR(Starter(options).Check());  // leaves nothing behind
+  // In a folder that is not empty, daemons may have disks of their own.
+  if (IsEmptyFolder(options.dir)) RETURN_IF_ERROR(CheckRoom(options));
   RETURN_IF_ERROR(env->MakeDirs(paths.run));
   RETURN_IF_ERROR(env->MakeDirs(paths.logs));
   ASSIGN_OR_RETURN(const auto lock, env->Lock(paths.run + "/cluster.lock"));
