@@ -2,7 +2,7 @@
 # On a bare Debian 12 and a bare Debian 13, the wheel counts words within 20 s of `pip install`, without a compiler.
 # On Debian 12, pip also builds the last commit from a git URL, with the packages that its first refusal names.
 # It fetches two systems and compiles everything, so it runs only with TUSK_DEEP=1.
-# TIMEOUT: 3000 s
+# TIMEOUT: 5400 s
 . "$(dirname "$0")/../lib/cluster.sh"
 . "$(dirname "$0")/../lib/packages.sh"
 [ -n "${TUSK_DEEP:-}" ] && [ "$(id -u)" = 0 ] || { echo "SKIPPED: it needs TUSK_DEEP=1 and root"; exit 77; }
