@@ -30,7 +30,9 @@ def add_system_files(root: Path) -> None:
     """Adds a unit for each daemon and the site files, and moves what Debian keeps elsewhere."""
     for link in (root / "usr/bin").glob("tusk-*"):
         daemon = link.name.removeprefix("tusk-")
-        unit = filled("daemon.service.in", daemon=daemon, options=OPTIONS.get(daemon, ""))
+        # A dead NameNode leaves a guard that gives its votes back, which "mixed" would kill at once.
+        kill_mode = "control-group" if daemon == "namenode" else "mixed"
+        unit = filled("daemon.service.in", daemon=daemon, options=OPTIONS.get(daemon, ""), kill_mode=kill_mode)
         write(root / f"usr/lib/systemd/system/{link.name}.service", unit)
     for file in (DEBIAN / "etc").iterdir():
         write(root / "etc/tusk" / file.name, file.read_text())
