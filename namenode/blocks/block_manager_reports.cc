@@ -242,11 +242,14 @@ void BlockManager::ApplyEventLocked(NodeIndex node, const ReplicaEvent& event,
     case ReplicaEventType::kReceiving:
       ApplyReplicaLocked(storage, event.block, ReplicaState::kRbw, {}, effects);
       return;
-    case ReplicaEventType::kReceived:
+    case ReplicaEventType::kReceived: {
       if (event.repaired) TakeRepairedLocked(node, event.block);
-      ApplyReplicaLocked(storage, event.block, ReplicaState::kFinalized, event.delete_hint,
-                         effects);
-      return;
+      // A late copy that nobody waits for goes first when there are too many: a repeated order for
+      // the replica that lay there before may still hit it.
+      const bool late = event.delete_hint.empty() && work_.copies().Count(event.block.id) == 0;
+      return ApplyReplicaLocked(storage, event.block, ReplicaState::kFinalized,
+                                late ? nodes_[node].uuid : event.delete_hint, effects);
+    }
     case ReplicaEventType::kDeleted:
       return ApplyDeletedLocked(node, storage, event.block);
     case ReplicaEventType::kEpochTaken:

@@ -276,6 +276,7 @@ Status JournalLog::MakeRoom(int64_t end) {
 
 void JournalLog::LookForRoom() {
   if (!low_on_room_ || file_ == nullptr || !failed_.ok()) return;
+  low_on_room_ = false;  // unless more room is needed, and still not there
   if (const Status made = MakeRoom(size_); !made.ok() && made.code() != Code::kResourceExhausted) {
     failed_ = made;
   }
@@ -319,6 +320,7 @@ Status JournalLog::CloseSegment() {
 Status JournalLog::BeginAfter(const EditPosition& before) {
   RETURN_IF_ERROR(failed_);
   file_.reset();
+  // The newest go first: what lies before the oldest segment passes for committed after a crash.
   for (; !segments_.empty(); segments_.pop_back()) {
     if (Status gone = env_->Remove(segments_.back().path); !gone.ok()) return failed_ = gone;
   }

@@ -3,6 +3,7 @@
 # beside them, while the active is killed, stands still, hands over, is cut off in three ways and has its disk filled.
 # No call may fail, and a judge from outside looks for an order of all calls that explains every answer.
 # With TUSK_DEEP=1 each fault comes twenty times, the active stands still for 30 s, and the pauses are judged.
+# Arguments name some of the faults below instead of all.
 . "$(dirname "$0")/../lib/cluster.sh"
 . "$(dirname "$0")/../lib/hosts.sh"
 . "$(dirname "$0")/../lib/pair_on_hosts.sh"
@@ -81,6 +82,7 @@ meet() {  # FAULT
 }
 
 faults=(is_killed stands_still hands_over is_cut_off reaches_no_journal hears_no_journal has_a_full_disk)
+[ $# = 0 ] || faults=("$@")
 for _ in $(seq $((deep * 19 + 1))); do
   for fault in "${faults[@]}"; do meet "$fault"; done
 done
@@ -103,7 +105,11 @@ if [ "$deep" = 1 ] && compares_figures; then
   median() { sort -n "$scratch/$1.ms" | sed -n 11p; }
   worst() { sort -n "$scratch/$1.ms" | tail -n 1; }
   for fault in "${faults[@]}"; do echo "${fault//_/ }: median $(median "$fault") ms, worst $(worst "$fault") ms"; done
-  (($(median is_killed) <= 500 && $(worst is_killed) <= 1500)) || fail "the pause after kill -9 is too long"
-  (($(median hands_over) <= 100)) || fail "the pause of a planned change is too long"
-  for fault in "${faults[@]}"; do (($(median "$fault") <= 3000)) || fail "the pause is too long: $fault"; done
+  for fault in "${faults[@]}"; do
+    case $fault in
+      is_killed) (($(median "$fault") <= 500 && $(worst "$fault") <= 1500)) ;;
+      hands_over) (($(median "$fault") <= 100)) ;;
+      *) (($(median "$fault") <= 3000)) ;;
+    esac || fail "the pause is too long when the active ${fault//_/ }"
+  done
 fi

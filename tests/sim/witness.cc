@@ -27,6 +27,11 @@ void Witness::Answered(int node, Duration lease, const namenode::JournalNode& jo
       state.membership.number < directory.told.membership.number) {
     violated_(state.member + " has forgotten a promise or a membership");
   }
+  // One that lags behind what others have purged drops its log, and may stop in the middle of that.
+  const bool outdated = std::ranges::any_of(directories_, [&](const auto& other) {
+    return other.second.told.first.value() > directory.told.committed.value() + 1;
+  });
+  if (outdated) directory.compared = std::min(directory.compared, state.last.txid);
   if (state.last.txid < directory.compared && !state.empty)
     violated_(state.member + " has lost committed edits");
   if (answer.verdict == namenode::JournalVerdict::kOk) {
