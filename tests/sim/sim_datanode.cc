@@ -207,6 +207,8 @@ void SimDatanode::Do(const NamenodeCommand& command) {
   if (const auto* invalidate = std::get_if<InvalidateBlocks>(&command.work)) {
     for (const Block& block : invalidate->blocks) {
       const auto found = replicas_.find(block.id);
+      // The NameNode waits for an answer also where there was nothing to delete.
+      if (found == replicas_.end()) AddEvent({.type = ReplicaEventType::kDeleted, .block = block});
       if (found == replicas_.end() || found->second.generation_stamp > block.generation_stamp) {
         continue;
       }
