@@ -110,6 +110,8 @@ void BlockManager::ApplyLocked(const BlockAdded& added, Due* /*due*/) {
   if (replicas_.Find(added.block.id) != kNoIndex) return;
   replicas_.Add(added.block, added.file, added.replication, BlockState::kUnderConstruction);
   SetExpectedLocked(added.block.id, added.pipeline);
+  // Who reads the log has mostly heard of the replicas already, and would keep their room for ever.
+  if (!active_) return;
   for (const ExpectedReplica& replica : replicas_.PipelineOf(added.block.id)->replicas) {
     datanodes_->Schedule(replica.node, added.block.id);
   }

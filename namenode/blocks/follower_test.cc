@@ -50,6 +50,16 @@ TEST_F(FollowerTest, AnOldRecoveryInTheLogInventsNoReplicas) {
   EXPECT_THAT(HoldersOf(recovered), ElementsAre(Host(1)));
 }
 
+TEST_F(FollowerTest, BlocksThatWereReportedBeforeTheirEditsKeepNoRoom) {
+  for (int64_t id = 1; id <= 20; ++id) {
+    for (const int node : {1, 2}) Received(node, BlockOf(id, 1000 + id));
+    Write(BlockOf(id, 1000 + id), {1, 2});
+  }
+  EXPECT_TRUE(
+      blocks_.ChooseTargets({.additional = 2, .minimum = 2, .block_size_bytes = kGigabyte / 8})
+          .ok());
+}
+
 TEST_F(FollowerTest, AReplicaOfAnOldBlockThatIsGoneIsJudgedAtOnce) {
   Give(5, 1005);
   Received(1, BlockOf(3, 1003));

@@ -18,8 +18,8 @@ void Serve(namenode::JournalNode* node, const Piece& piece) {
   std::string name;
   if (piece.tag % kTags == kRequest) {
     const auto request = namenode::UnpackRequest(piece.bytes, &name);
-    if (request.ok())
-      CHECK(namenode::UnpackAnswer(*namenode::PackAnswer(node->Handle(*request))).ok());
+    if (!request.ok()) return;
+    CHECK(namenode::UnpackAnswer(*namenode::PackAnswer(node->Handle(*request))).ok());
   } else if (piece.tag % kTags == kRead) {
     const auto request = namenode::UnpackRead(piece.bytes, &name);
     if (request.ok()) IgnoreError(node->Read(*request).status(), "it may refuse");
