@@ -114,10 +114,10 @@ StatusOr<std::unique_ptr<StorageDir>> StorageDir::Open(Env* env, const std::stri
   ASSIGN_OR_RETURN(const std::string text, env->ReadFile(version));
   ASSIGN_OR_RETURN(NamespaceInfo info, ParseVersion(text, version));
   if (info.layout_version > kLayoutVersion) {
-    return FailedPreconditionError(
-        version + " has layout version " + std::to_string(info.layout_version) +
-        ", written by a later Tusk; this one knows up to " + std::to_string(kLayoutVersion) +
-        ": install that one");
+    return FailedPreconditionError(version + " has layout version " +
+                                   std::to_string(info.layout_version) +
+                                   ", written by a later Tusk; this one knows up to " +
+                                   std::to_string(kLayoutVersion) + ": install that one");
   }
   if (!expected_cluster_id.empty() && info.cluster_id != expected_cluster_id) {
     return FailedPreconditionError(version + " belongs to cluster " + info.cluster_id +

@@ -25,7 +25,7 @@ wire() { nsenter -t "$switch" -n ip "$@"; }  # in the network of the switch
 # Sets the variable of the host's name to its pid.
 new_host() {  # NAME
   unshare -n -u -m -i -p --fork --kill-child --mount-proc bash -c "while read -r _; do :; done" \
-    <"$scratch/alive" 7>&- 2>/dev/null &
+    <"$scratch/alive" 7>&- >/dev/null 2>&1 &
   local parent=$! pid=
   until pid=$(pgrep -P "$parent") && [ "$(readlink "/proc/$pid/ns/net")" != "$(readlink /proc/self/ns/net)" ]; do
     alive "$parent" || return 1
@@ -65,7 +65,9 @@ make_hosts() {  # COUNT debian|dns
 start() {  # HOST NAME COMMAND...
   local host=$1 name=$2; shift 2
   # The shell in between must not keep the hosts alive either.
-  { exec 7>&-; enter "$host" "$@"; } >"$scratch/$host/$name.log" 2>&1 &
+  # The daemon must not be nsenter's own child: nsenter stops when that is stopped, and stays so.
+  # shellcheck disable=SC2016
+  { exec 7>&-; enter "$host" sh -c '"$@"; exit' sh "$@"; } >"$scratch/$host/$name.log" 2>&1 &
 }
 
 cut_off() { wire link set "port${1#node}" down; }
