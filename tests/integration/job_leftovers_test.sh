@@ -24,6 +24,8 @@ uploads() { tusk dfs -find / -name table | wc -l; }
 head -c 1000000 /dev/urandom >"$scratch/table"
 submit killed tusk mapred streaming -files "$scratch/table" -mapper 'sleep 60' -reducer NONE -input /in -output /out
 expect_equal "$(uploads)" 1 "uploaded files of a running job"
+# It is the driver that removes them, so it has to be at work.
+eventually 30 grep -q "container runs id=container_${application#application_}_01_000002" "$cluster"/logs/nodemanager-*.log
 kill_hard "$submitter"
 yarn application -kill "$application" >/dev/null
 nothing_uploaded() { [ "$(uploads)" = 0 ]; }
