@@ -10,7 +10,7 @@ function(tusk_shell_test name script)
   if(DEFINED ENV{TUSK_DEEP} AND NOT TUSK_SANITIZE)
     math(EXPR timeout "${timeout} * 15")
   endif()
-  # Tests run two at a time, but one that judges figures has the machine for itself.
+  # With `ctest -j` tests run side by side, but one that judges figures has the machine for itself.
   file(STRINGS ${script} judges REGEX compares_figures)
   if(judges)
     set_tests_properties(${name} PROPERTIES RUN_SERIAL ON)
