@@ -101,8 +101,10 @@ Status PrepareNameNode(const ClusterOptions& options, const DaemonSpec& namenode
   }
   if (is_empty)
     return RunNameNode(options, namenode, {"-format", "-clusterid", "CID-" + NewUuid()});
-  // A cluster that had one NameNode until now.
-  const bool has_own_log = !IsEmptyFolder(namenode.folder + "/current/edits");
+  // A cluster that had one NameNode until now. After a restore its log has no file yet.
+  const bool new_pair =
+      IsEmptyFolder(paths.second_name_dir) && IsEmptyFolder(options.dir + "/journal1/ns1");
+  const bool has_own_log = new_pair || !IsEmptyFolder(namenode.folder + "/current/edits");
   return options.ha && has_own_log ? RunNameNode(options, namenode, {"-initializeSharedEdits"})
                                    : Status::Ok();
 }
