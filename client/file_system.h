@@ -135,7 +135,7 @@ struct FileSystemOptions {
 class TUSK_EXPORT FileSystem : public std::enable_shared_from_this<FileSystem> {
  public:
   // With the configuration that every program takes: the folder in TUSK_CONF_DIR, else that in
-  // HADOOP_CONF_DIR, else the defaults.
+  // HADOOP_CONF_DIR, else /etc/tusk, else the defaults.
   static StatusOr<std::shared_ptr<FileSystem>> Connect(const FileSystemOptions& options = {});
   static StatusOr<std::shared_ptr<FileSystem>> Connect(const Configuration& configuration,
                                                        const FileSystemOptions& options = {});

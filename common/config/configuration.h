@@ -28,7 +28,7 @@ class Configuration {
 
   // The *-site.xml files of `dir`, those which exist; kNotFound when `dir` does not.
   static StatusOr<Configuration> Load(const std::string& dir);
-  // For mains: `config_dir` (--config), else TUSK_CONF_DIR, else HADOOP_CONF_DIR, else nothing.
+  // For mains: `config_dir` (--config), else TUSK_CONF_DIR, else HADOOP_CONF_DIR, else /etc/tusk.
   static StatusOr<Configuration> LoadDefault(const std::string& config_dir);
   // The folder LoadDefault would take; "" for none.
   static std::string FindConfDir(const std::string& config_dir);
