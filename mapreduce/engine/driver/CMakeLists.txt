@@ -2,6 +2,7 @@ tusk_library(
   mapreduce_driver
   SRCS driver.cc
        dag_scheduler.cc
+       barrier_stages.cc
        task_scheduler.cc
        map_outputs.cc
        partition_offsets.cc

@@ -45,6 +45,8 @@ StatusOr<StageId> DagScheduler::MakeStage(LineageId last, const OpSpec& sink) {
   plan.id = id;
   StageState& stage = stages_[id];
   stage.reads = std::move(reads);
+  stage.barrier = std::ranges::any_of(
+      plan.nodes, [&](const StageNode& node) { return lineage_->Find(node.id)->barrier; });
   stage.report.id = id;
   stage.report.name = plan.name;
   stage.plan = std::make_shared<const StagePlan>(std::move(plan));
@@ -112,6 +114,25 @@ void DagScheduler::FailJob(JobNumber number, Job& job, const Status& why) {
   may_be_over_.insert(number);
 }
 
+void DagScheduler::Cancel(JobNumber number, const Status& why) {
+  if (const auto job = jobs_.find(number); job != jobs_.end()) FailJob(number, job->second, why);
+}
+
+DagScheduler::Job* DagScheduler::JobOf(StageId id) {
+  for (auto& [number, job] : jobs_) {
+    if (job.failure.ok() && job.stages.contains(id)) return &job;
+  }
+  return nullptr;
+}
+
+std::vector<StageStatus> DagScheduler::StagesOf(JobNumber number) const {
+  std::vector<StageStatus> statuses;
+  for (const StageId id : jobs_.at(number).stages) {
+    if (const StageState* stage = FindStage(id)) statuses.push_back(StatusOf(*stage));
+  }
+  return statuses;
+}
+
 void DagScheduler::CancelAll(const Status& why) {
   for (auto& [number, job] : jobs_) FailJob(number, job, why);
 }
@@ -133,11 +154,13 @@ DagChanges DagScheduler::Advance(int64_t now_ms) {
     }
   }
   with_idle_.clear();
+  AnswerBarriers(&changes);
   return changes;
 }
 
 void DagScheduler::Walk(int64_t now_ms, DagChanges* changes) {
   std::set<StageId> needed;
+  barrier_turn_.reset();
   for (auto& [number, job] : jobs_) Visit(job.stage, number, &needed, now_ms, changes);
   for (auto it = active_.begin(); it != active_.end();) {
     const auto found = stages_.find(*it);
@@ -146,7 +169,13 @@ void DagScheduler::Walk(int64_t now_ms, DagChanges* changes) {
       continue;
     }
     StageState& stage = found->second;
-    if (!needed.contains(*it)) Withdraw(*it, stage, changes);
+    if (!needed.contains(*it)) {
+      stage.wanted = false;
+      Unqueue(*it, stage, changes);
+      // While one of its jobs lives a map attempt goes on: what it makes may be needed again.
+      if (JobOf(*it) == nullptr) KillAttempts(*it, stage, changes);
+    }
+    if (stage.barrier && !stage.wanted) KillAttempts(*it, stage, changes);
     const bool active =
         stage.wanted || stage.count(Phase::kWaiting) + stage.count(Phase::kRunning) > 0;
     it = active ? std::next(it) : active_.erase(it);
@@ -158,7 +187,8 @@ bool DagScheduler::FinishIfOver(JobNumber number, Job& job, int64_t now_ms, DagC
   if (job.failure.ok() && !stage.complete()) return false;
   stage.report.finish_ms = now_ms;
   changes->finished.push_back({number, job.failure, ResultOf(number, job, now_ms)});
-  Withdraw(job.stage, stage, changes);
+  Unqueue(job.stage, stage, changes);
+  KillAttempts(job.stage, stage, changes);
   changes->ended_stages.push_back(job.stage);
   if (!job.failure.ok()) {
     for (const StageId id : job.stages) {  // a later job starts afresh
@@ -237,6 +267,7 @@ JobResult DagScheduler::ResultOf(JobNumber number, Job& job, int64_t now_ms) con
   for (const int partition : job.partitions) {
     result.results.push_back(std::move(job.results[partition]));
   }
+  result.map_results = std::move(job.map_results);
   result.counters = job.counters;
   result.counters.Add(counter::kTuskGroup, counter::kRecomputedMaps, lost_ - job.lost_before);
   for (const StageId id : job.stages) {
@@ -283,6 +314,7 @@ bool DagScheduler::Visit(StageId id, JobNumber job, std::set<StageId>* needed, i
   for (const ShuffleId shuffle : NeededShuffles(stage)) {
     ready &= Visit(map_stages_.at(shuffle), job, needed, now_ms, changes);
   }
+  if (ready && stage.barrier) ready = TakeBarrierTurn(id, stage);
   stage.wanted = ready;
   if (ready) {
     Announce(id, stage, job, now_ms, changes);
@@ -303,6 +335,7 @@ void DagScheduler::Announce(StageId id, StageState& stage, JobNumber job, int64_
 }
 
 void DagScheduler::WantIdle(StageId id, StageState& stage, DagChanges* changes) {
+  if (stage.barrier && !stage.idle.empty()) RestartTogether(id, stage, changes);
   const std::set<int> idle = stage.idle;
   for (const int partition : idle) {
     stage.SetPhase(partition, stage.tasks.at(partition), Phase::kWaiting);
@@ -319,11 +352,8 @@ void DagScheduler::Unqueue(StageId id, StageState& stage, DagChanges* changes) {
   }
 }
 
-void DagScheduler::Withdraw(StageId id, StageState& stage, DagChanges* changes) {
-  stage.wanted = false;
-  Unqueue(id, stage, changes);
-  // A map attempt may go on: what it makes is there when it is needed.
-  if (stage.plan->shuffle_map || stage.count(Phase::kRunning) == 0) return;
+void DagScheduler::KillAttempts(StageId id, StageState& stage, DagChanges* changes) {
+  if (stage.count(Phase::kRunning) == 0) return;
   for (auto& [partition, task] : stage.tasks) {
     if (task.phase != Phase::kRunning) continue;
     TaskAttemptId attempt{id, partition, task.attempts - 1, task.running_serial};
@@ -334,6 +364,7 @@ void DagScheduler::Withdraw(StageId id, StageState& stage, DagChanges* changes) 
 
 TaskPreference DagScheduler::PreferenceOf(const StageState& stage, int partition) const {
   TaskPreference preference;
+  if (stage.barrier) return preference;  // Its other tasks would wait while this one does.
   for (const NodePartition& at : PartitionsBehind(*lineage_, stage.plan->last, partition)) {
     const auto node = lineage_->Find(at.node);
     if (node->storage.cached()) {
@@ -362,6 +393,7 @@ TaskSpec DagScheduler::Start(const Assignment& assignment) {
   task.running_serial = ++last_serial_;
   TaskSpec spec;
   spec.id = {id, partition, task.attempts++, task.running_serial};
+  if (const Job* job = JobOf(id)) spec.properties = job->request.properties;
   ++stage.report.attempts;
   Count(id, stage, counter::kLaunchedTasks);
   Count(id, stage, stage.reduces() ? counter::kLaunchedReduces : counter::kLaunchedMaps);
@@ -406,6 +438,7 @@ bool DagScheduler::MayCommit(const TaskAttemptId& id) {
 void DagScheduler::EndAttempt(StageId id, StageState& stage, int partition, TaskState& task) {
   stage.SetPhase(partition, task, Phase::kIdle);
   with_idle_.insert(id);
+  stage.at_barrier.erase(partition);
   task.running_serial = 0;
   task.commit_granted = 0;
 }
@@ -470,6 +503,8 @@ void DagScheduler::Succeeded(StageId id, StageState& stage, RunnerId runner, Tas
   if (counts) {
     stage.report.counters.Merge(outcome.counters);
     counters_.Merge(outcome.counters);
+    Job* const job = stage.plan->shuffle_map && !outcome.result.empty() ? JobOf(id) : nullptr;
+    if (job != nullptr) job->map_results.push_back(std::move(outcome.result));
   }
   for (auto& [number, job] : jobs_) {
     if (!job.stages.contains(id)) continue;
@@ -482,13 +517,12 @@ void DagScheduler::TakeResult(JobNumber number, Job& job, TaskOutcome& outcome) 
   job.result_bytes += static_cast<int64_t>(outcome.result.size());
   if (job.result_bytes > options_.max_result_bytes) {
     job.results.clear();
-    return FailJob(
-        number, job,
-        ResourceExhaustedError("the results that " + job.request.name +
-                               " returns to the program are above " +
-                               std::to_string(options_.max_result_bytes >> 20) +
-                               " MB, more than its driver has room for: raise "
-                               "yarn.app.mapreduce.am.resource.mb, or save them to files"));
+    return FailJob(number, job,
+                   ResourceExhaustedError("the results that " + job.request.name +
+                                          " returns to the program are above " +
+                                          std::to_string(options_.max_result_bytes >> 20) +
+                                          " MB, more than its driver has room for: raise " +
+                                          options_.result_limit_key + ", or save them to files"));
   }
   job.results[outcome.id.partition] = std::move(outcome.result);
 }

@@ -38,6 +38,7 @@
 #include "mapreduce/engine/plan/lineage.h"
 #include "mapreduce/engine/plan/stage.h"
 #include "mapreduce/engine/plan/task.h"
+#include "mapreduce/engine/plan/task_protocol.h"
 
 namespace tusk::mapreduce {
 
@@ -49,6 +50,7 @@ struct DagSchedulerOptions {
   int max_fetch_failures = 20;  // of one task: then something is wrong that repeating cannot cure
   // Of what the tasks of one job return to the program: more would end the driver.
   int64_t max_result_bytes = std::numeric_limits<int64_t>::max();
+  std::string result_limit_key = "yarn.app.mapreduce.am.resource.mb";  // What the user can raise.
 };
 
 // What Advance() found to do.
@@ -69,6 +71,7 @@ struct DagChanges {
   std::vector<std::pair<RunnerId, TaskAttemptId>> kill;  // are running for nobody
   std::vector<StageId> ended_stages;                     // for good
   std::vector<FinishedJob> finished;
+  std::vector<std::pair<RunnerId, AtBarrier>> barrier_answers;
 };
 
 // A partition of a stage, as the scheduler follows it.
@@ -94,6 +97,9 @@ struct StageState {
   bool announced = false;            // in new_stages
   bool wanted = false;               // some job needs it, and its inputs are complete
   bool ignore_cache = false;         // a runner missed what was said to be cached
+  bool barrier = false;              // One of its nodes has LineageNode::barrier.
+  std::map<int, std::string>
+      at_barrier;  // The messages of the tasks that wait there, by partition.
   StageReport report;
 
   void AddTask(int partition);
@@ -110,13 +116,21 @@ class DagScheduler {
   // `work_directory`: of the job's output, or empty.
   Status Submit(JobNumber number, const JobRequest& request, const std::string& work_directory,
                 int64_t now_ms);
+  void Cancel(JobNumber number, const Status& why);
   void CancelAll(const Status& why);
 
   DagChanges Advance(int64_t now_ms);
+  // True when Advance has itself failed a job. The next call tells that job's end.
+  bool has_news() const { return !may_be_over_.empty(); }
 
   // A waiting task was given a slot. Its spec, with the splits and map outputs as they are now.
   TaskSpec Start(const Assignment& assignment);
   bool MayCommit(const TaskAttemptId& id);
+
+  // Advance answers when all tasks of the stage have come.
+  void ArriveAtBarrier(AtBarrier arrival);
+  // Says how many tasks can run at a time. A job with a larger barrier stage fails.
+  void SetSlots(int slots) { slots_ = slots; }
 
   // News of an attempt. False: nobody waits for it any more (killed, its runner was given up).
   bool TaskEnded(RunnerId runner, const std::string& runner_name, TaskOutcome outcome,
@@ -145,6 +159,8 @@ class DagScheduler {
   const Counters& counters() const { return counters_; }
   // Progress, and the last stages in order of their ids, ended ones too.
   void FillStages(ProgramStatus* status) const;
+  // Returns the stages that run, or have run, for a job that is not finished.
+  std::vector<StageStatus> StagesOf(JobNumber number) const;
 
  private:
   struct Job {
@@ -153,6 +169,7 @@ class DagScheduler {
     StageId stage;
     int64_t start_ms = 0;
     std::map<int, std::string> results;
+    std::vector<std::string> map_results;
     int64_t result_bytes = 0;
     Status failure;            // set: the job is over
     std::set<StageId> stages;  // that ran tasks for it
@@ -174,7 +191,13 @@ class DagScheduler {
   void Announce(StageId id, StageState& stage, JobNumber job, int64_t now_ms, DagChanges* changes);
   void WantIdle(StageId id, StageState& stage, DagChanges* changes);
   void Unqueue(StageId id, StageState& stage, DagChanges* changes);
-  void Withdraw(StageId id, StageState& stage, DagChanges* changes);
+  void KillAttempts(StageId id, StageState& stage, DagChanges* changes);
+  // Returns the first unfinished job that the stage works for, or null.
+  Job* JobOf(StageId id);
+  // These three are in barrier_stages.cc.
+  bool TakeBarrierTurn(StageId id, const StageState& stage);
+  void RestartTogether(StageId id, StageState& stage, DagChanges* changes);
+  void AnswerBarriers(DagChanges* changes);
   TaskPreference PreferenceOf(const StageState& stage, int partition) const;
   bool FinishIfOver(JobNumber number, Job& job, int64_t now_ms, DagChanges* changes);
   JobResult ResultOf(JobNumber number, Job& job, int64_t now_ms) const;
@@ -204,7 +227,9 @@ class DagScheduler {
   CacheLocations cache_;
   Counters counters_;
 
-  bool inputs_changed_ = false;  // another walk may find other stages wanted
+  int slots_ = 0;
+  std::optional<StageId> barrier_turn_;  // The one barrier stage that may take slots.
+  bool inputs_changed_ = false;          // another walk may find other stages wanted
   std::set<JobNumber> may_be_over_;
   std::set<StageId> with_idle_;  // have idle tasks since the last Advance
   std::set<StageId> active_;     // are wanted, or have waiting or running tasks

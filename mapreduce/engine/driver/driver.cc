@@ -9,6 +9,7 @@ namespace tusk::mapreduce {
 namespace {
 
 constexpr Duration kTick = std::chrono::milliseconds(250);
+constexpr Duration kWatchEvery = std::chrono::milliseconds(100);
 
 DagSchedulerOptions WithMode(DagSchedulerOptions options, JobMode mode) {
   options.mode = mode;
@@ -56,10 +57,20 @@ ShuffleId Driver::NewShuffle() {
   return ShuffleId(++last_shuffle_);
 }
 
-StatusOr<LineageId> Driver::AddNode(LineageNode node) {
-  if (options_.mode == JobMode::kDisk && node.storage.cached()) {
-    node.storage = StorageLevel::DiskOnly();
+StorageLevel Driver::InThisMode(StorageLevel storage) const {
+  return options_.mode == JobMode::kDisk && storage.cached() ? StorageLevel::DiskOnly() : storage;
+}
+
+void Driver::SetStorage(LineageId node, StorageLevel storage) {
+  {
+    MutexLock lock(mu_);  // The scheduler may be looking at the node's shuffles.
+    lineage_.SetStorage(node, InThisMode(storage));
   }
+  if (!storage.cached()) Unpersist(node);
+}
+
+StatusOr<LineageId> Driver::AddNode(LineageNode node) {
+  node.storage = InThisMode(node.storage);
   return lineage_.Add(std::move(node));
 }
 
@@ -110,21 +121,45 @@ StatusOr<JobResult> Driver::RunTasks(JobNumber number, const JobRequest& request
                                      const std::string& work_directory) {
   if (work_comes_) work_comes_();
   Waiter waiter;
-  MutexLock lock(mu_);
-  RETURN_IF_ERROR(stopped_);
-  RETURN_IF_ERROR(dag_.Submit(number, request, work_directory, clock_->WallMillis()));
-  LOG_INFO("job begins number={} name={}", number, request.name);
-  waiters_[number] = &waiter;
-  if (program_.state == ProgramState::kPreparing) program_.state = ProgramState::kRunning;
-  AdvanceLocked();
-  while (!waiter.over) job_over_.Wait(mu_);
+  {
+    MutexLock lock(mu_);
+    RETURN_IF_ERROR(stopped_);
+    RETURN_IF_ERROR(dag_.Submit(number, request, work_directory, clock_->WallMillis()));
+    LOG_INFO("job begins number={} name={}", number, request.name);
+    waiters_[number] = &waiter;
+    if (program_.state == ProgramState::kPreparing) program_.state = ProgramState::kRunning;
+    AdvanceLocked();
+  }
+  Await(number, request, waiter);
   LOG_INFO("job ended number={} status={} ms={}", number, waiter.status, waiter.result.elapsed_ms);
   RETURN_IF_ERROR(waiter.status);
   return std::move(waiter.result);
 }
 
+void Driver::Await(JobNumber number, const JobRequest& request, const Waiter& waiter) {
+  Status verdict;
+  for (;;) {
+    std::vector<StageStatus> stages;
+    {
+      MutexLock lock(mu_);
+      if (!verdict.ok()) {
+        dag_.Cancel(number, verdict);
+        AdvanceLocked();
+      }
+      while (!waiter.over && !request.watch) job_over_.Wait(mu_);
+      if (!waiter.over) job_over_.WaitFor(mu_, kWatchEvery);
+      if (waiter.over) return;
+      stages = dag_.StagesOf(number);
+    }
+    verdict = request.watch(stages);
+  }
+}
+
 void Driver::AdvanceLocked() {
-  ApplyLocked(dag_.Advance(clock_->WallMillis()));
+  dag_.SetSlots(std::max(expected_slots_, tasks_.slots()));
+  do {
+    ApplyLocked(dag_.Advance(clock_->WallMillis()));
+  } while (dag_.has_news());
   AssignLocked();
   log_.Touch();
 }
@@ -139,6 +174,11 @@ void Driver::ApplyLocked(DagChanges changes) {
   for (const auto& [id, attempt] : changes.kill) {
     if (const auto it = runners_.find(id); it != runners_.end()) {
       SendLocked(it->second, TaskKill{attempt});
+    }
+  }
+  for (auto& [id, answer] : changes.barrier_answers) {
+    if (const auto it = runners_.find(id); it != runners_.end()) {
+      SendLocked(it->second, std::move(answer));
     }
   }
   for (const StageId stage : changes.ended_stages) {
@@ -307,6 +347,9 @@ void Driver::ReceiveLocked(RunnerId id, RunnerState& runner, ToDriver message) {
     const auto found = broadcasts_.find(wanted->id);
     const bool known = found != broadcasts_.end();
     SendLocked(runner, BroadcastValue{wanted->id, known, known ? found->second : nullptr});
+  } else if (auto* arrival = std::get_if<AtBarrier>(&message)) {
+    dag_.ArriveAtBarrier(std::move(*arrival));
+    AdvanceLocked();
   } else {
     LoseLocked(id, "the runner said hello twice", /*counts=*/true);
   }
@@ -340,7 +383,11 @@ void Driver::EndedLocked(RunnerId id, RunnerState& runner, TaskOutcome outcome) 
   TallyLocked(runner.hello.host, outcome);
   tasks_.TaskEnded(outcome.id.stage, id, succeeded ? &took : nullptr);
   if (outcome.end == TaskEnd::kFailed) {
-    tasks_.TaskFailed(outcome.id.stage, outcome.id.partition, id);
+    // A barrier stage may need every slot, so it avoids no runner.
+    const StageState* stage = dag_.FindStage(outcome.id.stage);
+    if (stage != nullptr && !stage->barrier) {
+      tasks_.TaskFailed(outcome.id.stage, outcome.id.partition, id);
+    }
     LOG_WARN("task failed {} runner={} host={}: {}", outcome.id.ToString(), id, runner.hello.host,
              outcome.message);
   } else if (outcome.end == TaskEnd::kFetchFailed) {

@@ -76,6 +76,7 @@ class Driver final : public Engine {
   void DropBroadcast(BroadcastId id) override EXCLUDES(mu_);
   void Print(std::string_view text) override { log_.Append(text); }
   std::shared_ptr<Engine> Hold(LineageId node) override;
+  void SetStorage(LineageId node, StorageLevel storage) override EXCLUDES(mu_);
 
   // A runner was asked for and will come to `host`: tasks with data there wait for it a little.
   void ExpectRunner(const std::string& container, const std::string& host) EXCLUDES(mu_);
@@ -161,6 +162,9 @@ class Driver final : public Engine {
   StatusOr<JobResult> RunJob(JobNumber number, const JobRequest& request) EXCLUDES(mu_);
   StatusOr<JobResult> RunTasks(JobNumber number, const JobRequest& request,
                                const std::string& work_directory) EXCLUDES(mu_);
+  // Returns when the job is over. Meanwhile it calls JobRequest::watch, without the lock.
+  void Await(JobNumber number, const JobRequest& request, const Waiter& waiter) EXCLUDES(mu_);
+  StorageLevel InThisMode(StorageLevel storage) const;
   void Tick() EXCLUDES(mu_);
 
   // Constant after construction.

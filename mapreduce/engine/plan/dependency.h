@@ -23,6 +23,9 @@ struct TUSK_EXPORT NarrowDependency {
   int child_begin = 0;
   int count = 0;
   std::vector<std::vector<int>> groups;
+  // The child counts on finding each key in the partition of the same number, as if it had been
+  // shuffled. The lineage takes this only where both have the same LineageNode::partitioner.
+  bool partitioned_alike = false;
 
   // The parent partitions behind `child`, in the order in which they are produced.
   std::vector<int> ParentPartitions(int child) const;

@@ -9,6 +9,7 @@
 //          kCancelled when the job was killed.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -19,6 +20,7 @@
 #include "common/base/status.h"
 #include "mapreduce/engine/plan/counters.h"
 #include "mapreduce/engine/plan/ids.h"
+#include "mapreduce/engine/plan/job_protocol.h"
 #include "mapreduce/engine/plan/lineage.h"
 
 namespace tusk {
@@ -29,6 +31,8 @@ namespace tusk::mapreduce {
 
 struct OutputSpec {
   std::string directory;  // must not exist; appears at once and whole, with _SUCCESS in it
+  // Whether `directory` may be the URI of another file system than the job's default.
+  bool any_file_system = false;
 };
 
 struct JobRequest {
@@ -37,6 +41,10 @@ struct JobRequest {
   OpSpec sink;                  // takes the node's records; SetResult or OutputDirectory
   std::vector<int> partitions;  // which to compute, without repeats; empty: all
   std::optional<OutputSpec> output;
+  std::string properties;  // Every task that runs for this job sees them: TaskContext::properties.
+  // If set, Run calls it ten times a second with the job's stages. An error cancels the job, and
+  // Run returns that error.
+  std::function<Status(const std::vector<StageStatus>&)> watch;
 };
 
 // What a stage did, for reports.
@@ -61,6 +69,8 @@ struct JobResult {
   int64_t elapsed_ms = 0;
   // An earlier attempt of this application's driver had already committed the output: nothing ran.
   bool already_committed = false;
+  // What tasks of map stages gave to SetResult. A task that ran several times stands here once.
+  std::vector<std::string> map_results;
 };
 
 class TUSK_EXPORT Engine {
@@ -100,6 +110,10 @@ class TUSK_EXPORT Engine {
   // what it kept for it: cached partitions, the outputs of the shuffles that it reads. The engine
   // outlives the handle. Nodes that were never held stay.
   virtual std::shared_ptr<Engine> Hold(LineageId node) = 0;
+
+  // For nodes whose operator asks Inputs::storage: changes the level for stages that are made from
+  // now on. StorageLevel::None() also drops what is cached.
+  virtual void SetStorage(LineageId node, StorageLevel storage) = 0;
 };
 
 }  // namespace tusk::mapreduce

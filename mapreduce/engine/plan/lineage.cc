@@ -18,6 +18,12 @@ Status Lineage::CheckNarrowLocked(const LineageNode& node, const NarrowDependenc
   if (parent == nodes_.end()) {
     return InvalidArgumentError(node.name + " depends on an unknown lineage node");
   }
+  if (narrow.partitioned_alike &&
+      (node.partitioner.empty() || node.partitioner != parent->second->partitioner ||
+       node.partitions != parent->second->partitions)) {
+    return InvalidArgumentError(node.name + " reads " + parent->second->name +
+                                " without a shuffle, but they are not partitioned alike");
+  }
   for (int child = 0; child < node.partitions; ++child) {
     for (const int wanted : narrow.ParentPartitions(child)) {
       if (wanted < 0 || wanted >= parent->second->partitions) {
@@ -87,6 +93,20 @@ const ShuffleDependency* Lineage::FindShuffle(ShuffleId id) const {
   MutexLock lock(mu_);
   const auto it = shuffles_.find(id);
   return it == shuffles_.end() ? nullptr : it->second;
+}
+
+void Lineage::SetStorage(LineageId id, StorageLevel storage) {
+  MutexLock lock(mu_);
+  const auto it = nodes_.find(id);
+  if (it == nodes_.end()) return;
+  const auto changed = std::make_shared<LineageNode>(*it->second);
+  changed->storage = storage;
+  for (const Dependency& dependency : changed->parents) {
+    if (const auto* shuffle = std::get_if<ShuffleDependency>(&dependency)) {
+      shuffles_[shuffle->id] = shuffle;
+    }
+  }
+  it->second = changed;
 }
 
 void Lineage::Hold(LineageId id) {

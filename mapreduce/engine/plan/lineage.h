@@ -1,7 +1,7 @@
 // The lineage graph: how each partitioned collection of a program is made from others.
 //
 // An RDD transformation adds a node; a MapReduce job adds one for its map phase (with splits) and
-// one for its reduce phase (with a shuffle dependency). Nodes never change, children have higher
+// one for its reduce phase (with a shuffle dependency). Only their storage level changes; children have higher
 // ids than their parents, so the graph has no cycle.
 #pragma once
 
@@ -48,6 +48,12 @@ struct LineageNode {
   StorageLevel storage;                // cached(): `op` is a cache operator (BlockStore)
   std::string name;                    // "Map", "TextFile /in/words"
   std::string where;                   // "job.cc:42", or empty
+  // Names the function that has put each key into its partition; empty when none is known. The
+  // program chooses the name, and the engine only compares it: nodes with the same name and the
+  // same number of partitions hold equal keys in equal partitions.
+  std::string partitioner;
+  // All tasks of a stage with this node run at the same time, and all run again when one fails.
+  bool barrier = false;
 };
 
 // Threads: thread-safe.
@@ -65,6 +71,10 @@ class TUSK_EXPORT Lineage {
 
   // Null when unknown. Lives as long as the node that reads the shuffle.
   const ShuffleDependency* FindShuffle(ShuffleId id) const EXCLUDES(mu_);
+
+  // Puts a copy with another storage level in the node's place, so what FindShuffle has returned
+  // for it ends. Unknown nodes are ignored.
+  void SetStorage(LineageId id, StorageLevel storage) EXCLUDES(mu_);
 
   void Hold(LineageId id) EXCLUDES(mu_);
   // Takes one Hold back. Returns the nodes that went because of it, each before its parents.

@@ -32,6 +32,7 @@ struct TaskSpec {
   TaskAttemptId id;
   std::vector<Split> splits;
   std::vector<ShuffleRead> reads;
+  std::string properties;  // JobRequest::properties
 
   bool operator==(const TaskSpec&) const = default;
 };

@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/base/macros.h"
 #include "common/base/status.h"
@@ -78,6 +79,17 @@ class TUSK_EXPORT TaskContext {
   // stands still for as long as mapreduce.task.timeout says, the attempt fails, and its process
   // ends: a thread cannot be stopped.
   virtual void Watch(const std::atomic<int64_t>* /*steps*/) {}
+
+  // Returns JobRequest::properties of the job that this attempt was started for.
+  virtual std::string_view properties() const { return {}; }
+  // Returns the bytes that the runner has set aside, beside the ledger, for this attempt's child
+  // process.
+  virtual int64_t child_memory() const { return 0; }
+  // In a stage with a barrier node: waits until all its tasks have called this, and returns their
+  // messages in the order of their partitions.
+  virtual StatusOr<std::vector<std::string>> AllGather(std::string /*message*/) {
+    return FailedPreconditionError("It is not in a barrier stage.");
+  }
 };
 
 // The inputs of one operator for one partition of its lineage node.
@@ -98,6 +110,12 @@ class TUSK_EXPORT Inputs {
   virtual Status Produce(int input, Operator* into) = 0;
   virtual StatusOr<std::unique_ptr<ShuffleSource>> OpenShuffle(
       int input, const ShuffleReadOptions& options) = 0;
+
+  // These two serve an operator that has a whole stage computed elsewhere, and so pulls where
+  // others are pushed to. Of returns the inputs of any partition behind this task, or null when
+  // the stage has no such node; bound returns OpSpec::bound of this node.
+  virtual std::unique_ptr<Inputs> Of(LineageId /*node*/, int /*partition*/) { return nullptr; }
+  virtual std::string_view bound() const { return {}; }
 };
 
 }  // namespace tusk::mapreduce

@@ -5,6 +5,7 @@
 //   runner -> driver   RunnerHello, TaskOutcome, CommitRequest, BroadcastRequest, RunnerHeartbeat
 //   driver -> runner   RunnerWelcome | refused, StagePlan, TaskSpec, TaskKill, CommitAnswer,
 //                      BroadcastValue, DropNews, RunnerStop
+//   both ways          AtBarrier
 //
 // A StagePlan comes before the first task of its stage on that runner. Messages keep their order.
 // Liveness: a runner sends a heartbeat every second and the driver answers each; a runner that
@@ -58,8 +59,16 @@ struct BroadcastRequest {
   BroadcastId id;
 };
 
-using ToDriver =
-    std::variant<RunnerHello, TaskOutcome, CommitRequest, BroadcastRequest, RunnerHeartbeat>;
+// To the driver: the attempt waits at a barrier, with its one message. To a runner: all tasks of
+// the stage have come, with their messages in the order of their partitions. No messages: they
+// never will, as one has ended or the stage has no barrier.
+struct AtBarrier {
+  TaskAttemptId id;
+  std::vector<std::string> messages;
+};
+
+using ToDriver = std::variant<RunnerHello, TaskOutcome, CommitRequest, BroadcastRequest,
+                              RunnerHeartbeat, AtBarrier>;
 
 // Empty refusal: welcome. Else the runner prints it and exits.
 struct RunnerWelcome {
@@ -96,8 +105,9 @@ struct HeartbeatAnswer {};
 // No more tasks: flush and exit.
 struct RunnerStop {};
 
-using ToRunner = std::variant<RunnerWelcome, std::shared_ptr<const StagePlan>, TaskSpec, TaskKill,
-                              CommitAnswer, BroadcastValue, DropNews, HeartbeatAnswer, RunnerStop>;
+using ToRunner =
+    std::variant<RunnerWelcome, std::shared_ptr<const StagePlan>, TaskSpec, TaskKill, CommitAnswer,
+                 BroadcastValue, DropNews, HeartbeatAnswer, RunnerStop, AtBarrier>;
 
 // A way to send in order, without blocking. Messages after the peer is gone are dropped: the other
 // side's loss is told by the transport.

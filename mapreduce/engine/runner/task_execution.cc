@@ -71,6 +71,12 @@ class StageInputs final : public Inputs {
         [task = task_](const FetchFailure& failure) { task->NoteFetchFailure(failure); });
   }
 
+  std::unique_ptr<Inputs> Of(LineageId id, int partition) override {
+    const StageNode* node = task_->plan_->Find(id);
+    return node == nullptr ? nullptr : std::make_unique<StageInputs>(task_, node, partition);
+  }
+  std::string_view bound() const override { return node_->op.bound; }
+
  private:
   StatusOr<const StageNode::Input*> InputAt(int input, bool shuffle) const {
     if (sink_ || input < 0 || input >= static_cast<int>(node_->inputs.size()) ||
@@ -218,6 +224,10 @@ StatusOr<std::string> TaskExecution::OutputDirectory() {
 
 StatusOr<std::shared_ptr<const std::string>> TaskExecution::Broadcast(BroadcastId id) {
   return host_->FetchBroadcast(id, [this] { return Check(); });
+}
+
+StatusOr<std::vector<std::string>> TaskExecution::AllGather(std::string message) {
+  return host_->WaitAtBarrier({spec_.id, {std::move(message)}}, [this] { return Check(); });
 }
 
 const ShuffleInput* TaskExecution::FindRead(LineageId node, int input, int partition) const {

@@ -19,6 +19,7 @@
 #include "mapreduce/engine/plan/stage.h"
 #include "mapreduce/engine/plan/task.h"
 #include "mapreduce/engine/plan/task_context.h"
+#include "mapreduce/engine/plan/task_protocol.h"
 
 namespace tusk::mapreduce {
 
@@ -40,6 +41,9 @@ class TaskHost {
   virtual bool AskToCommit(const TaskAttemptId& id, const std::function<Status()>& check) = 0;
   virtual StatusOr<std::shared_ptr<const std::string>> FetchBroadcast(
       BroadcastId id, const std::function<Status()>& check) = 0;
+  virtual StatusOr<std::vector<std::string>> WaitAtBarrier(
+      AtBarrier arrival, const std::function<Status()>& check) = 0;
+  virtual int64_t child_memory() const = 0;
 };
 
 class TaskExecution final : public TaskContext {
@@ -75,6 +79,9 @@ class TaskExecution final : public TaskContext {
   void SetProgress(double fraction) override { progress_.store(fraction); }
   void Watch(const std::atomic<int64_t>* steps) override EXCLUDES(mu_);
   void Note(std::string_view line) override EXCLUDES(mu_);
+  std::string_view properties() const override { return spec_.properties; }
+  int64_t child_memory() const override { return host_->child_memory(); }
+  StatusOr<std::vector<std::string>> AllGather(std::string message) override;
 
   // For how long the user's code has made no step; asked again and again. `again`: it could not.
   Duration StandsStill(TimePoint now, bool again) EXCLUDES(mu_);

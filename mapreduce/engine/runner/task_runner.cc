@@ -95,8 +95,13 @@ void TaskRunner::Receive(ToRunner message) {
                      broadcasts_[value.id] = std::move(value.bytes);
                    } else {
                      broadcasts_.erase(value.id);
-                     unknown_broadcasts_.insert(value.id);
                    }
+                   news_.NotifyAll();
+                 },
+                 [&](AtBarrier& answer) {
+                   MutexLock lock(mu_);
+                   if (!running_.contains(answer.id.serial)) return;
+                   barrier_answers_[answer.id.serial] = std::move(answer.messages);
                    news_.NotifyAll();
                  },
                  [&](DropNews& news) { Drop(news); },
@@ -135,6 +140,7 @@ void TaskRunner::RunTask(const std::shared_ptr<TaskExecution>& task) {
     MutexLock lock(mu_);
     running_.erase(outcome.id.serial);
     commit_answers_.erase(outcome.id.serial);
+    barrier_answers_.erase(outcome.id.serial);
   }
   parts_.driver->Send(std::move(outcome));
   LeaveIfDone();
@@ -257,13 +263,28 @@ bool TaskRunner::AskToCommit(const TaskAttemptId& id, const std::function<Status
   return commit_answers_[id.serial];
 }
 
+StatusOr<std::vector<std::string>> TaskRunner::WaitAtBarrier(AtBarrier arrival,
+                                                             const std::function<Status()>& check) {
+  const int64_t serial = arrival.id.serial;
+  parts_.driver->Send(std::move(arrival));
+  MutexLock lock(mu_);
+  while (!barrier_answers_.contains(serial)) {
+    RETURN_IF_ERROR(check());
+    news_.WaitFor(mu_, kLook);
+  }
+  std::vector<std::string> messages = std::move(barrier_answers_.extract(serial).mapped());
+  if (!messages.empty()) return messages;
+  return FailedPreconditionError(
+      "another task of the stage has ended without coming to this barrier: all have to call it "
+      "equally often");
+}
+
 StatusOr<std::shared_ptr<const std::string>> TaskRunner::FetchBroadcast(
     BroadcastId id, const std::function<Status()>& check) {
   bool ask = false;
   {
     MutexLock lock(mu_);
     ask = broadcasts_.try_emplace(id).second;
-    if (ask) unknown_broadcasts_.erase(id);
   }
   if (ask) parts_.driver->Send(BroadcastRequest{id});
   MutexLock lock(mu_);
@@ -271,7 +292,7 @@ StatusOr<std::shared_ptr<const std::string>> TaskRunner::FetchBroadcast(
     if (const auto it = broadcasts_.find(id); it != broadcasts_.end() && it->second != nullptr) {
       return it->second;
     }
-    if (unknown_broadcasts_.contains(id)) {
+    if (!broadcasts_.contains(id)) {  // The driver does not know it, or has dropped it.
       return NotFoundError("broadcast value " + std::to_string(id.value()) + " is gone");
     }
     RETURN_IF_ERROR(check());

@@ -37,6 +37,7 @@ struct TaskRunnerOptions {
   Duration driver_silence = std::chrono::seconds(20);
   Duration measure = std::chrono::milliseconds(100);
   bool measure_memory = true;  // off where several runners share a process
+  int64_t child_memory = 0;    // TaskContext::child_memory
 };
 
 struct TaskRunnerParts {
@@ -77,6 +78,10 @@ class TaskRunner final : public TaskHost {
       EXCLUDES(mu_);
   StatusOr<std::shared_ptr<const std::string>> FetchBroadcast(
       BroadcastId id, const std::function<Status()>& check) override EXCLUDES(mu_);
+  StatusOr<std::vector<std::string>> WaitAtBarrier(AtBarrier arrival,
+                                                   const std::function<Status()>& check) override
+      EXCLUDES(mu_);
+  int64_t child_memory() const override { return options_.child_memory; }
 
  private:
   void Launch(TaskSpec spec) EXCLUDES(mu_);
@@ -101,9 +106,9 @@ class TaskRunner final : public TaskHost {
   std::map<StageId, std::shared_ptr<const StagePlan>> plans_ GUARDED_BY(mu_);
   std::map<int64_t, std::shared_ptr<TaskExecution>> running_ GUARDED_BY(mu_);  // by serial
   std::map<int64_t, bool> commit_answers_ GUARDED_BY(mu_);
+  std::map<int64_t, std::vector<std::string>> barrier_answers_ GUARDED_BY(mu_);
   // Null: asked for. Values stay until the driver drops them.
   std::map<BroadcastId, std::shared_ptr<const std::string>> broadcasts_ GUARDED_BY(mu_);
-  std::set<BroadcastId> unknown_broadcasts_ GUARDED_BY(mu_);
   TimePoint last_heard_ GUARDED_BY(mu_);
   TimePoint last_beat_ GUARDED_BY(mu_);
   std::atomic<bool> relieving_{false};

@@ -36,6 +36,8 @@ StatusOr<ToDriver> FromProto(proto::ToDriverProto& in) {
       return ToDriver(BroadcastRequest{BroadcastId(in.broadcast_request())});
     case proto::ToDriverProto::kHeartbeat:
       return ToDriver(HeartbeatFrom(in.heartbeat()));
+    case proto::ToDriverProto::kAtBarrier:
+      return ToDriver(BarrierFrom(in.at_barrier()));
     case proto::ToDriverProto::KIND_NOT_SET:
       break;
   }
@@ -73,6 +75,8 @@ StatusOr<ToRunner> FromProto(proto::ToRunnerProto& in) {
       return ToRunner(HeartbeatAnswer{});
     case proto::ToRunnerProto::kStop:
       return ToRunner(RunnerStop{});
+    case proto::ToRunnerProto::kAtBarrier:
+      return ToRunner(BarrierFrom(in.at_barrier()));
     case proto::ToRunnerProto::KIND_NOT_SET:
       break;
   }
@@ -100,6 +104,7 @@ std::string Encode(const ToDriver& message) {
           [&](const TaskOutcome& outcome) { To(outcome, out.mutable_outcome()); },
           [&](const CommitRequest& commit) { To(commit.id, out.mutable_commit_request()); },
           [&](const BroadcastRequest& wanted) { out.set_broadcast_request(wanted.id.value()); },
+          [&](const AtBarrier& barrier) { To(barrier, out.mutable_at_barrier()); },
           [&](const RunnerHeartbeat& beat) { To(beat, out.mutable_heartbeat()); },
       },
       message);
@@ -125,6 +130,7 @@ std::string Encode(const ToRunner& message) {
           },
           [&](const DropNews& news) { To(news, out.mutable_drop()); },
           [&](const HeartbeatAnswer&) { out.mutable_heartbeat_answer(); },
+          [&](const AtBarrier& barrier) { To(barrier, out.mutable_at_barrier()); },
           [&](const RunnerStop&) { out.mutable_stop(); },
       },
       message);

@@ -279,6 +279,7 @@ StatusOr<StagePlan> StageFrom(const proto::StagePlanProto& in) {
 
 void To(const TaskSpec& in, proto::TaskSpecProto* out) {
   To(in.id, out->mutable_id());
+  if (!in.properties.empty()) out->set_properties(in.properties);
   for (const TaskSpec::Split& split : in.splits) {
     auto* added = out->add_splits();
     added->set_node(split.node.value());
@@ -309,6 +310,7 @@ void To(const TaskSpec& in, proto::TaskSpecProto* out) {
 StatusOr<TaskSpec> SpecFrom(proto::TaskSpecProto& in) {
   TaskSpec out;
   out.id = AttemptFrom(in.id());
+  out.properties = in.properties();
   for (auto& split : *in.mutable_splits()) {
     out.splits.push_back(
         {LineageId(split.node()), split.partition(), std::move(*split.mutable_bytes())});
@@ -332,6 +334,15 @@ StatusOr<TaskSpec> SpecFrom(proto::TaskSpecProto& in) {
     out.reads.push_back(std::move(added));
   }
   return out;
+}
+
+void To(const AtBarrier& in, proto::AtBarrierProto* out) {
+  To(in.id, out->mutable_id());
+  for (const std::string& message : in.messages) out->add_messages(message);
+}
+
+AtBarrier BarrierFrom(const proto::AtBarrierProto& in) {
+  return {AttemptFrom(in.id()), {in.messages().begin(), in.messages().end()}};
 }
 
 void To(const DropNews& in, proto::DropNewsProto* out) {

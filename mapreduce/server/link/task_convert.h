@@ -14,6 +14,7 @@ void To(const RunnerHeartbeat& in, proto::RunnerHeartbeatProto* out);
 void To(const RunnerWelcome& in, proto::RunnerWelcomeProto* out);
 void To(const StagePlan& in, proto::StagePlanProto* out);
 void To(const TaskSpec& in, proto::TaskSpecProto* out);
+void To(const AtBarrier& in, proto::AtBarrierProto* out);
 void To(const DropNews& in, proto::DropNewsProto* out);
 
 TaskAttemptId AttemptFrom(const proto::TaskAttemptIdProto& in);
@@ -23,6 +24,7 @@ RunnerHeartbeat HeartbeatFrom(const proto::RunnerHeartbeatProto& in);
 RunnerWelcome WelcomeFrom(const proto::RunnerWelcomeProto& in);
 StatusOr<StagePlan> StageFrom(const proto::StagePlanProto& in);
 StatusOr<TaskSpec> SpecFrom(proto::TaskSpecProto& in);
+AtBarrier BarrierFrom(const proto::AtBarrierProto& in);
 DropNews DropFrom(const proto::DropNewsProto& in);
 
 }  // namespace tusk::mapreduce
