@@ -17,6 +17,11 @@ namespace tusk::mapreduce {
 inline constexpr char kRoleVariable[] = "TUSK_ROLE";  // the marker: kDriverRole or kRunnerRole
 inline constexpr char kDriverRole[] = "driver";
 inline constexpr char kRunnerRole[] = "runner";
+// Two more roles are for a driver outside of containers, which whoever starts it gives a folder in
+// kSessionVariable (mapreduce/server/session_folder.h).
+inline constexpr char kClientRole[] = "client";  // It is an unmanaged master on the cluster.
+inline constexpr char kLocalRole[] = "local";    // It runs the tasks itself and needs no cluster.
+inline constexpr char kSessionVariable[] = "TUSK_SESSION_DIR";
 inline constexpr char kResourcesVariable[] = "TUSK_LOCAL_RESOURCES";
 inline constexpr char kStagingVariable[] = "TUSK_STAGING_DIR";  // of the application, in the DFS
 inline constexpr char kJobNameVariable[] = "TUSK_JOB_NAME";

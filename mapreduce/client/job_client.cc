@@ -90,7 +90,8 @@ Status JobClient::CheckValues(const Configuration& configuration) const {
   return Status::Ok();
 }
 
-StatusOr<yarnlite::ApplicationId> JobClient::Submit(const JobSubmission& submission) {
+StatusOr<yarnlite::ApplicationId> JobClient::Submit(const JobSubmission& submission,
+                                                    ProgramLaunch* unmanaged) {
   const Configuration& configuration = submission.configuration;
   RETURN_IF_ERROR(CheckProgram(submission.program));
   ASSIGN_OR_RETURN(const ProgramLibrary library, FindProgramLibrary(submission.program));
@@ -110,12 +111,14 @@ StatusOr<yarnlite::ApplicationId> JobClient::Submit(const JobSubmission& submiss
   launch.secret = SecureRandomBytes(kSecretBytes);
   const std::string directory = staging_.ApplicationDirectory(launch.user, application.id);
   RETURN_IF_ERROR(staging_.Prepare(directory));
-  const Status submitted = StageAndSubmit(submission, application.id, directory, library, &launch);
+  const Status submitted =
+      StageAndSubmit(submission, application.id, directory, library, unmanaged != nullptr, &launch);
   if (submitted.ok()) {
     const Status cleaned =
         staging_.RemoveOld(launch.user, Clock::Real()->WallMillis(),
                            [this](const std::string& other) { return IsOver(other); });
     if (!cleaned.ok()) LOG_WARN("old programs and reports stay in {}: {}", directory, cleaned);
+    if (unmanaged != nullptr) *unmanaged = std::move(launch);
     return application.id;
   }
   IgnoreError(staging_.Remove(directory), "what the user hears is why the submission failed");
@@ -124,7 +127,7 @@ StatusOr<yarnlite::ApplicationId> JobClient::Submit(const JobSubmission& submiss
 
 Status JobClient::StageAndSubmit(const JobSubmission& submission, const yarnlite::ApplicationId& id,
                                  const std::string& directory, const ProgramLibrary& library,
-                                 ProgramLaunch* to_launch) {
+                                 bool unmanaged, ProgramLaunch* to_launch) {
   const Configuration& configuration = submission.configuration;
   ProgramLaunch& launch = *to_launch;
   ASSIGN_OR_RETURN(launch.resources[launch.program], staging_.PutProgram(submission.program));
@@ -144,6 +147,7 @@ Status JobClient::StageAndSubmit(const JobSubmission& submission, const yarnlite
 
   yarnlite::ApplicationSubmission out;
   out.id = id;
+  out.unmanaged = unmanaged;
   out.name = submission.name;
   if (out.name.empty()) {
     ASSIGN_OR_RETURN(out.name, configuration.Get(keys::kJobName));

@@ -44,7 +44,10 @@ class JobClient {
   static StatusOr<std::unique_ptr<JobClient>> Create(const Configuration& configuration);
   ~JobClient();
 
-  StatusOr<yarnlite::ApplicationId> Submit(const JobSubmission& submission);
+  // With `unmanaged`, no driver is started: the caller is the driver, and finds there what a
+  // driver's container would have been given.
+  StatusOr<yarnlite::ApplicationId> Submit(const JobSubmission& submission,
+                                           ProgramLaunch* unmanaged = nullptr);
 
   // Until the program has ended. Its final state: what the driver said last, else its report, else
   // what the ResourceManager knows.
@@ -71,7 +74,7 @@ class JobClient {
                          const yarnlite::Resource& maximum) const;
   // Into `directory`, which the caller has made and removes again when this fails.
   Status StageAndSubmit(const JobSubmission& submission, const yarnlite::ApplicationId& id,
-                        const std::string& directory, const ProgramLibrary& library,
+                        const std::string& directory, const ProgramLibrary& library, bool unmanaged,
                         ProgramLaunch* to_launch);
   void CleanStaging(const yarnlite::ApplicationReport& report);
   // For Staging::RemoveOld.

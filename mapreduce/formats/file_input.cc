@@ -5,6 +5,8 @@
 #include <charconv>
 #include <limits>
 
+#include "mapreduce/formats/file_systems.h"
+
 namespace tusk::mapreduce {
 namespace {
 
@@ -234,7 +236,8 @@ std::unique_ptr<ByteSource> MakeSplitSource(std::shared_ptr<FileReader> file, in
 
 StatusOr<SplitFile> SplitFile::Open(TaskContext& task, const FileSplit& split, int64_t offset) {
   SplitFile opened;
-  ASSIGN_OR_RETURN(opened.file_, task.file_system().Open(split.path));
+  ASSIGN_OR_RETURN(FileSystem* const fs, FileSystemOf(task.file_system(), split.path));
+  ASSIGN_OR_RETURN(opened.file_, fs->Open(split.path));
   const CompressionFormat format =
       split.file_length == 0 ? CompressionFormat::kNone : FormatOfFileName(split.path);
   opened.compressed_ = format != CompressionFormat::kNone;

@@ -1,6 +1,7 @@
 #include "mapreduce/formats/output_file.h"
 
 #include "mapreduce/formats/file_input.h"
+#include "mapreduce/formats/file_systems.h"
 
 namespace tusk::mapreduce {
 
@@ -20,10 +21,10 @@ Status OutputFile::Open(TaskContext& task, const std::string& name, const JobOpt
     ASSIGN_OR_RETURN(compressor_, NewCompressor(format));
   }
   ASSIGN_OR_RETURN(const std::string directory, task.OutputDirectory());
+  ASSIGN_OR_RETURN(FileSystem* const fs, FileSystemOf(task.file_system(), directory));
   // The directory is there, unless the job was given up: then it must not come back.
-  ASSIGN_OR_RETURN(file_, task.file_system().Create(
-                              directory + "/" + name + std::string(FormatExtension(format)),
-                              {.create_parent = false}));
+  ASSIGN_OR_RETURN(file_, fs->Create(directory + "/" + name + std::string(FormatExtension(format)),
+                                     {.create_parent = false}));
   return Status::Ok();
 }
 

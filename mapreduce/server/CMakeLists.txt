@@ -1,6 +1,6 @@
 tusk_folders(link)
 tusk_library(mapreduce_committer SRCS dfs_output_committer.cc
-             DEPS mapreduce_client mapreduce_plan client common_base)
+             DEPS mapreduce_client mapreduce_formats mapreduce_plan client common_base)
 tusk_test(mapreduce_committer_test SRCS dfs_output_committer_test.cc DEPS mapreduce_committer mapreduce_client common_testing
           LABELS unit)
 
@@ -15,6 +15,9 @@ tusk_library(
   mapreduce_server
   SRCS entry.cc
        driver_process.cc
+       engine_options.cc
+       local_process.cc
+       session_folder.cc
        runner_process.cc
        runner_pool.cc
        container_environment.cc

@@ -2,11 +2,13 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "common/base/status.h"
 #include "common/config/configuration.h"
+#include "common/protocol/token.h"
 #include "yarnlite/api/container.h"
 #include "yarnlite/api/ids.h"
 
@@ -24,6 +26,8 @@ struct ContainerEnvironment {
   int file_service_port = 0;  // of the node's local file service; 0: it has none
   std::map<std::string, yarnlite::LocalResource> resources;
   Configuration configuration;  // job.xml
+  // Set for a driver that has no container, but has submitted itself (session_folder.h).
+  std::optional<Token> unmanaged_token;
 
   // kFailedPrecondition naming the variable that is missing.
   static StatusOr<ContainerEnvironment> Read();

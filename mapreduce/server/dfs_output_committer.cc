@@ -2,6 +2,7 @@
 
 #include "common/base/log.h"
 #include "mapreduce/client/staging.h"
+#include "mapreduce/formats/file_systems.h"
 
 namespace tusk::mapreduce {
 namespace {
@@ -38,7 +39,8 @@ bool DfsOutputCommitter::IsCommittedBefore(const FileStatus& target, JobNumber j
 }
 
 Status DfsOutputCommitter::InTheWay(const std::string& target) const {
-  return AlreadyExistsError("Output directory " + file_system_->uri() + target + " already exists",
+  const std::string uri = target.starts_with("/") ? file_system_->uri() + target : target;
+  return AlreadyExistsError("Output directory " + uri + " already exists",
                             Reason::kFileAlreadyExists);
 }
 
@@ -65,9 +67,13 @@ std::string DfsOutputCommitter::WorkDirectory(const std::string& target) const {
 
 StatusOr<OutputPlace> DfsOutputCommitter::Begin(const OutputSpec& output, JobNumber job) {
   OutputPlace place;
-  ASSIGN_OR_RETURN(place.target, file_system_->Resolve(output.directory));
+  ASSIGN_OR_RETURN(FileSystem* const fs,
+                   FileSystemOf(*file_system_, output.any_file_system ? output.directory : ""));
+  ASSIGN_OR_RETURN(place.target, fs->Resolve(output.directory));
   if (place.target == "/") return InvalidArgumentError("the root cannot be an output directory");
-  ASSIGN_OR_RETURN(const auto found, file_system_->FindStatus(place.target));
+  const bool foreign = fs != file_system_.get();
+  if (foreign) place.target = fs->uri() + place.target;
+  ASSIGN_OR_RETURN(const auto found, fs->FindStatus(place.target));
   if (found.has_value()) {
     if (!IsCommittedBefore(*found, job)) return InTheWay(place.target);
     place.already_committed = true;
@@ -75,35 +81,33 @@ StatusOr<OutputPlace> DfsOutputCommitter::Begin(const OutputSpec& output, JobNum
   }
   place.work_directory = WorkDirectory(place.target);
   const std::string record = RecordPath(kOpenOutput, driver_attempt_, job);
-  RETURN_IF_ERROR(file_system_->WriteFile(record, place.work_directory));
+  // Those who read the record know the default file system only.
+  if (!foreign) RETURN_IF_ERROR(file_system_->WriteFile(record, place.work_directory));
   {
     MutexLock lock(mu_);
     open_[place.work_directory] = {place, record};
   }
-  RETURN_IF_ERROR(file_system_->Mkdirs(place.work_directory + "/_temporary"));
+  RETURN_IF_ERROR(fs->Mkdirs(place.work_directory + "/_temporary"));
   return place;
 }
 
 Status DfsOutputCommitter::CommitJob(const OutputPlace& place, JobNumber job) {
   // First of all, so that no straggler's file can come in any more.
-  if (auto removed = file_system_->Delete(place.work_directory + "/_temporary", true);
-      !removed.ok()) {
-    return removed.status();
-  }
+  RETURN_IF_ERROR(Remove(place.work_directory + "/_temporary"));
+  ASSIGN_OR_RETURN(FileSystem* const fs, FileSystemOf(*file_system_, place.target));
   if (success_file_) {
-    RETURN_IF_ERROR(
-        file_system_->WriteFile(place.work_directory + kSuccess, "", {.create_parent = false}));
+    RETURN_IF_ERROR(fs->WriteFile(place.work_directory + kSuccess, "", {.create_parent = false}));
   }
-  ASSIGN_OR_RETURN(const auto work, file_system_->FindStatus(place.work_directory));
+  ASSIGN_OR_RETURN(const auto work, fs->FindStatus(place.work_directory));
   if (!work.has_value()) return AbortedError(place.work_directory + " has vanished");
   RETURN_IF_ERROR(file_system_->WriteFile(RecordPath(kCommitted, driver_attempt_, job),
                                           std::to_string(work->file_id.value())));
-  const Status renamed = file_system_->Rename2(place.work_directory, place.target);
+  const Status renamed = fs->Rename2(place.work_directory, place.target);
   if (renamed.ok()) {
     Over(place);
     return Status::Ok();
   }
-  if (const auto found = file_system_->FindStatus(place.target);
+  if (const auto found = fs->FindStatus(place.target);
       found.ok() && found->has_value() && IsCommittedBy(**found, driver_attempt_, job)) {
     Over(place);
     return Status::Ok();
@@ -121,6 +125,11 @@ std::string DfsOutputCommitter::Over(const OutputPlace& place) {
   return record;
 }
 
+Status DfsOutputCommitter::Remove(const std::string& directory) {
+  ASSIGN_OR_RETURN(FileSystem* const fs, FileSystemOf(*file_system_, directory));
+  return fs->Delete(directory, true).status();
+}
+
 void DfsOutputCommitter::AbortAll() {
   std::map<std::string, Open> open;
   {
@@ -132,9 +141,8 @@ void DfsOutputCommitter::AbortAll() {
 
 void DfsOutputCommitter::AbortJob(const OutputPlace& place) {
   const std::string record = Over(place);
-  if (const auto removed = file_system_->Delete(place.work_directory, true); !removed.ok()) {
-    LOG_WARN("an unfinished output stays behind path={}: {}", place.work_directory,
-             removed.status());
+  if (const Status removed = Remove(place.work_directory); !removed.ok()) {
+    LOG_WARN("an unfinished output stays behind path={}: {}", place.work_directory, removed);
     return;
   }
   if (record.empty()) return;
@@ -143,35 +151,38 @@ void DfsOutputCommitter::AbortJob(const OutputPlace& place) {
 
 Status DfsOutputCommitter::MakeAttemptDirectory(const std::string& work_directory,
                                                 const TaskAttemptId& id) {
+  ASSIGN_OR_RETURN(FileSystem* const fs, FileSystemOf(*file_system_, work_directory));
   // Not the folders above it: an attempt that outlives its job must not bring them back.
-  return file_system_->Mkdirs(AttemptDirectory(work_directory, id), {0777},
-                              /*create_parent=*/false);
+  return fs->Mkdirs(AttemptDirectory(work_directory, id), {0777},
+                    /*create_parent=*/false);
 }
 
 Status DfsOutputCommitter::CommitTask(const std::string& work_directory, const TaskAttemptId& id) {
   const std::string from = AttemptDirectory(work_directory, id);
-  RETURN_IF_ERROR(MoveInto(from, work_directory));
+  ASSIGN_OR_RETURN(FileSystem* const fs, FileSystemOf(*file_system_, work_directory));
+  RETURN_IF_ERROR(MoveInto(*fs, from, work_directory));
   AbortTask(work_directory, id);  // what is left is empty
   return Status::Ok();
 }
 
-Status DfsOutputCommitter::MoveInto(const std::string& from, const std::string& to) {
-  ASSIGN_OR_RETURN(const std::vector<FileEntry> entries, file_system_->ListStatus(from));
+Status DfsOutputCommitter::MoveInto(FileSystem& fs, const std::string& from,
+                                    const std::string& to) {
+  ASSIGN_OR_RETURN(const std::vector<FileEntry> entries, fs.ListStatus(from));
   for (const FileEntry& entry : entries) {
     const std::string target = to + entry.path.substr(entry.path.rfind('/'));
     if (entry.status.is_directory()) {
-      RETURN_IF_ERROR(file_system_->Mkdirs(target, {0777}, /*create_parent=*/false));
-      RETURN_IF_ERROR(MoveInto(entry.path, target));
+      RETURN_IF_ERROR(fs.Mkdirs(target, {0777}, /*create_parent=*/false));
+      RETURN_IF_ERROR(MoveInto(fs, entry.path, target));
     } else {
-      RETURN_IF_ERROR(file_system_->Rename2(entry.path, target, {.overwrite = true}));
+      RETURN_IF_ERROR(fs.Rename2(entry.path, target, {.overwrite = true}));
     }
   }
   return Status::Ok();
 }
 
 void DfsOutputCommitter::AbortTask(const std::string& work_directory, const TaskAttemptId& id) {
-  const auto removed = file_system_->Delete(AttemptDirectory(work_directory, id), true);
-  IgnoreError(removed.status(), "hidden, and removed with the job's work directory");
+  IgnoreError(Remove(AttemptDirectory(work_directory, id)),
+              "hidden, and removed with the job's work directory");
 }
 
 }  // namespace tusk::mapreduce

@@ -53,9 +53,10 @@ class DfsOutputCommitter final : public OutputCommitter {
   bool IsCommittedBy(const FileStatus& target, int driver_attempt, JobNumber job);
   bool IsCommittedBefore(const FileStatus& target, JobNumber job);
   Status InTheWay(const std::string& target) const;
+  Status Remove(const std::string& directory);
   std::string WorkDirectory(const std::string& target) const;
   // Moves what is in `from` into `to`, sub-directories with it, over what is there.
-  Status MoveInto(const std::string& from, const std::string& to);
+  Status MoveInto(FileSystem& fs, const std::string& from, const std::string& to);
 
   const std::shared_ptr<FileSystem> file_system_;
   const std::string application_id_;

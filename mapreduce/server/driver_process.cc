@@ -5,7 +5,6 @@
 
 #include <cerrno>
 #include <csignal>
-#include <filesystem>
 #include <thread>
 
 #include "common/base/exit.h"
@@ -15,6 +14,7 @@
 #include "common/config/yarn_keys.h"
 #include "common/security/user.h"
 #include "mapreduce/client/container_launch.h"
+#include "mapreduce/server/engine_options.h"
 #include "mapreduce/server/link/task_link.h"
 
 namespace tusk::mapreduce {
@@ -24,9 +24,6 @@ constexpr Duration kSubmitterPatience = std::chrono::seconds(5);
 constexpr Duration kKillPatience = std::chrono::seconds(5);
 constexpr int64_t kReportOutput = 64 << 10;
 constexpr int64_t kOutputPiece = 1 << 20;
-// Of a driver's memory: what it takes itself. Of the rest one half may hold a job's results as they
-// come, the other one what the program makes of them.
-constexpr int64_t kOwnMb = 48;
 
 constexpr int kTerminatedExitCode = 128 + SIGTERM;
 
@@ -54,28 +51,6 @@ std::string LastLine(std::string text) {
 DriverProcess::DriverProcess(ContainerEnvironment environment, int argc, char** argv)
     : environment_(std::move(environment)), args_(Arguments(argc, argv)) {}
 
-StatusOr<DriverOptions> DriverProcess::MakeDriverOptions() const {
-  const Configuration& configuration = environment_.configuration;
-  DriverOptions options;
-  options.application_id = environment_.application().ToString();
-  options.name = environment_.job_name;
-  options.user = environment_.user;
-  options.driver_attempt = environment_.attempt();
-  ASSIGN_OR_RETURN(const std::string mode, configuration.Get(keys::kJobMode));
-  options.mode = mode == "memory" ? JobMode::kMemory : JobMode::kDisk;
-  ASSIGN_OR_RETURN(const int64_t map_attempts, configuration.Get(keys::kMapMaxAttempts));
-  options.dag.max_map_attempts = static_cast<int>(map_attempts);
-  ASSIGN_OR_RETURN(const int64_t reduce_attempts, configuration.Get(keys::kReduceMaxAttempts));
-  options.dag.max_reduce_attempts = static_cast<int>(reduce_attempts);
-  ASSIGN_OR_RETURN(const int64_t memory_mb, configuration.Get(keys::kAmMemoryMb));
-  options.dag.max_result_bytes = std::max<int64_t>(memory_mb - kOwnMb, 8) / 2 << 20;
-  options.options = configuration.All();
-  std::error_code error;  // the program may change its directory
-  options.local_directory = std::filesystem::current_path(error).string();
-  ASSIGN_OR_RETURN(options.modules, RegisteredModules());
-  return options;
-}
-
 Status DriverProcess::Start() {
   ASSIGN_OR_RETURN(file_system_, FileSystem::Connect(environment_.configuration));
   ASSIGN_OR_RETURN(Staging staging, Staging::Create(environment_.configuration, file_system_));
@@ -90,12 +65,18 @@ Status DriverProcess::Start() {
   ASSIGN_OR_RETURN(const bool mark, environment_.configuration.Get(keys::kMarkSuccessfulJobs));
   if (!mark) committer_->LeaveOutSuccessFile();
   RETURN_IF_ERROR(WatchTermination());
-  ASSIGN_OR_RETURN(DriverOptions options, MakeDriverOptions());
+  ASSIGN_OR_RETURN(DriverOptions options, DriverOptionsOf(environment_.configuration));
+  options.application_id = environment_.application().ToString();
+  options.name = environment_.job_name;
+  options.user = environment_.user;
+  options.driver_attempt = environment_.attempt();
+  if (environment_.unmanaged_token) options.local_directory = environment_.log_directory;
   driver_ = std::make_unique<Driver>(std::move(options), file_system_, committer_.get(),
                                      Clock::Real(), &timer_);
   RETURN_IF_ERROR(StartServers());
   RETURN_IF_ERROR(Register());
   RETURN_IF_ERROR(StartRunners());
+  if (environment_.unmanaged_token) return Status::Ok();
   ASSIGN_OR_RETURN(
       tap_, OutputTap::Start([this](std::string_view bytes) { driver_->log().Append(bytes); }));
   return Status::Ok();
@@ -120,8 +101,15 @@ Status DriverProcess::StartServers() {
 }
 
 Status DriverProcess::Register() {
-  ASSIGN_OR_RETURN(auto options,
-                   yarnlite::AppMasterOptions::FromEnvironment(environment_.configuration));
+  yarnlite::AppMasterOptions options;
+  if (environment_.unmanaged_token) {
+    options.amrm_token = *environment_.unmanaged_token;
+    ASSIGN_OR_RETURN(options.scheduler,
+                     environment_.configuration.Get(keys::kResourceManagerSchedulerAddress));
+  } else {
+    ASSIGN_OR_RETURN(options,
+                     yarnlite::AppMasterOptions::FromEnvironment(environment_.configuration));
+  }
   options.local_address = environment_.local_address();
   ASSIGN_OR_RETURN(master_, yarnlite::AppMasterClient::Create(options));
   yarnlite::NodeManagerClientOptions nodes;
@@ -227,6 +215,10 @@ void DriverProcess::GivenUp(const std::string& why, int exit_code) {
   committer_->AbortAll();
   // A killed application comes back no more; of one whose node stops, another driver may need them.
   if (registered_) {
+    if (environment_.unmanaged_token) {  // No NodeManager will tell of this end.
+      IgnoreError(master_->Unregister(yarnlite::FinalStatus::kKilled, why, ""),
+                  "it may be over already");
+    }
     const auto report = yarn_->GetReport(environment_.application());
     if (report.ok() && yarnlite::IsFinal(report->state)) CleanStaging();
   }
@@ -304,7 +296,7 @@ void DriverProcess::Finish(int exit_code) {
     finishing_ = true;
     killed = killed_;
   }
-  tap_->Stop();
+  if (tap_ != nullptr) tap_->Stop();
   const ProgramStatus last = LastStatus(killed, exit_code);
   // First the report, then the news of the end: who hears of it finds it.
   Report(last);
@@ -312,7 +304,7 @@ void DriverProcess::Finish(int exit_code) {
   job_service_->ProgramOver();
   runners_->Stop();
   driver_->Stop();
-  if (!job_service_->followed() || !WaitForSubmitter()) {
+  if (tap_ != nullptr && (!job_service_->followed() || !WaitForSubmitter())) {
     LOG_WARN("nobody took the final answer");
     StoreOutput();
   }

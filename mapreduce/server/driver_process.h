@@ -1,4 +1,5 @@
-// The driver as a process of its own: the engine behind the program's Open, in a master container.
+// The driver as a process of its own: the engine behind the program's Open, in a master container
+// or, as an unmanaged master, beside its user. That one has no submitter who follows it.
 //
 //   Open -> (jobs) -> exit of the program -> Finish
 // Finish runs at the process's exit, whatever way it takes: state and output to the report in the
@@ -46,7 +47,6 @@ class DriverProcess {
   void Finish(int exit_code) EXCLUDES(mu_);
 
  private:
-  StatusOr<DriverOptions> MakeDriverOptions() const;
   Status WatchTermination();
   Status StartServers();
   Status Register();

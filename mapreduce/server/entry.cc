@@ -5,6 +5,7 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
 #include <iostream>
 #include <string_view>
 #include <system_error>
@@ -13,8 +14,11 @@
 #include "common/base/log.h"
 #include "common/concurrent/start_thread.h"
 #include "mapreduce/client/container_launch.h"
+#include "mapreduce/formats/file_systems.h"
 #include "mapreduce/server/driver_process.h"
+#include "mapreduce/server/local_process.h"
 #include "mapreduce/server/runner_process.h"
+#include "mapreduce/server/session_folder.h"
 
 namespace tusk::mapreduce {
 namespace {
@@ -26,22 +30,29 @@ namespace {
   ExitAtOnce(1);
 }
 
-void StartLog(const char* role, const ContainerEnvironment& environment) {
+void StartLog(const char* role, const std::string& directory) {
   LogOptions options;
   options.program = role;
-  if (!environment.log_directory.empty()) {
-    options.file = environment.log_directory + "/syslog";
+  if (!directory.empty()) {
+    options.file = directory + "/syslog";
     options.to_stderr = false;  // the user's own
   }
   if (const Status status = InitLogging(options); !status.ok()) Die(role, status);
 }
 
 DriverProcess* driver = nullptr;
+LocalProcess* local = nullptr;
+SessionFolder* session = nullptr;
 pid_t driver_pid = 0;
 
 void FinishAtExit(int exit_code, void*) {
   // A child that the program forked ends without the engine: its threads are not there.
-  if (::getpid() == driver_pid) driver->Finish(exit_code);
+  if (::getpid() == driver_pid) {
+    if (driver != nullptr) driver->Finish(exit_code);
+    if (local != nullptr) local->Finish();
+    std::error_code ignored;
+    if (session != nullptr) std::filesystem::remove_all(session->path, ignored);
+  }
   std::cout.flush();
   std::fflush(nullptr);
   ExitAtOnce(exit_code);  // the engine's threads do not survive the destruction of statics
@@ -59,16 +70,38 @@ std::shared_ptr<Engine>* BeginDriver(ContainerEnvironment environment, int argc,
   return new std::shared_ptr<Engine>(driver->engine());
 }
 
+std::shared_ptr<Engine>* BeginBesideUser(const char* role, int argc, char** argv) {
+  auto folder = SessionFolder::Read();
+  if (!folder.ok()) Die(kDriverRole, folder.status());
+  session = new SessionFolder(std::move(folder).value());
+  StartLog(role, session->path);
+  ConfigureFileSystems(session->configuration);
+  if (std::string_view(role) == kClientRole) {
+    auto environment = SubmitUnmanaged(*session);
+    if (!environment.ok()) Die(kDriverRole, environment.status());
+    return BeginDriver(std::move(environment).value(), argc, argv);
+  }
+  driver_pid = ::getpid();
+  local = new LocalProcess;
+  if (const Status status = local->Start(*session); !status.ok()) Die(kDriverRole, status);
+  ::on_exit(&FinishAtExit, nullptr);
+  return new std::shared_ptr<Engine>(local->engine());
+}
+
 }  // namespace
 }  // namespace tusk::mapreduce
 
 void* tusk_program_begin(int argc, char** argv, const char* role) {
   using namespace tusk::mapreduce;  // NOLINT: a C function in front of it
   std::signal(SIGPIPE, SIG_IGN);
-  auto environment = ContainerEnvironment::Read();
-  if (!environment.ok()) Die(role, environment.status());
-  StartLog(role, *environment);
   try {
+    if (std::string_view(role) == kClientRole || std::string_view(role) == kLocalRole) {
+      return BeginBesideUser(role, argc, argv);
+    }
+    auto environment = ContainerEnvironment::Read();
+    if (!environment.ok()) Die(role, environment.status());
+    StartLog(role, environment->log_directory);
+    ConfigureFileSystems(environment->configuration);
     if (std::string_view(role) == kRunnerRole) RunRunner(std::move(environment).value());
     return BeginDriver(std::move(environment).value(), argc, argv);
   } catch (const std::system_error& error) {  // of a thread that could not be made

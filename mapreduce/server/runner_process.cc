@@ -16,12 +16,12 @@
 #include "common/concurrent/notification.h"
 #include "common/concurrent/start_thread.h"
 #include "common/concurrent/thread_pool.h"
-#include "common/config/mapred_keys.h"
 #include "mapreduce/client/container_launch.h"
 #include "mapreduce/engine/runner/task_runner.h"
 #include "mapreduce/engine/shuffle/partition_server.h"
 #include "mapreduce/engine/shuffle/shuffle_service.h"
 #include "mapreduce/server/dfs_output_committer.h"
+#include "mapreduce/server/engine_options.h"
 #include "mapreduce/server/link/task_link.h"
 
 namespace tusk::mapreduce {
@@ -74,6 +74,7 @@ class RunnerProcess {
   ContainerEnvironment environment_;
   int slots_ = 1;
   int64_t budget_bytes_ = 0;
+  int64_t child_memory_ = 0;
   std::string name_;  // of its own folder on each disk
   LocalDirectories own_directories_{{}};
   std::shared_ptr<FileSystem> file_system_;
@@ -102,21 +103,13 @@ Status RunnerProcess::ReadSizes() {
   ASSIGN_OR_RETURN(const int64_t child_mb, environment_.StreamingChildMb());
   if (child_mb > 0) slots_ = ProgramsThatFit(memory_mb << 20, slots_, child_mb << 20);
   budget_bytes_ = PlannedBudget(memory_mb << 20, child_mb > 0 ? slots_ : 0, child_mb << 20);
+  child_memory_ = SetAsideForPython(environment_.configuration, slots_, &budget_bytes_);
   return Status::Ok();
 }
 
 Status RunnerProcess::StartShuffle() {
-  const Configuration& configuration = environment_.configuration;
-  ASSIGN_OR_RETURN(const std::string mode, configuration.Get(keys::kJobMode));
-  ASSIGN_OR_RETURN(const int64_t sort_mb, configuration.Get(keys::kSortMb));
-  ASSIGN_OR_RETURN(const int64_t factor, configuration.Get(keys::kSortFactor));
-  ASSIGN_OR_RETURN(const bool compress, configuration.Get(keys::kMapOutputCompress));
-  ShuffleServiceOptions options;
-  options.mode = mode == "memory" ? JobMode::kMemory : JobMode::kDisk;
-  // Every slot may sort at the same time, and something has to be left for the rest.
-  options.sort_buffer_bytes = std::min<int64_t>(sort_mb << 20, budget_bytes_ / (slots_ + 1));
-  options.merge_factor = static_cast<int>(factor);
-  options.codec = compress ? SpillCodec::kLz4 : SpillCodec::kNone;
+  ASSIGN_OR_RETURN(ShuffleServiceOptions options,
+                   ShuffleOptionsOf(environment_.configuration, budget_bytes_, slots_));
   HttpFetcherOptions fetcher;
   fetcher.secret = environment_.secret;
   fetcher.source_address = environment_.local_address();
@@ -186,6 +179,7 @@ Status RunnerProcess::Start() {
   options.application_id = environment_.application().ToString();
   options.work_directory = std::filesystem::current_path().string();
   options.local_directories = own_directories_.paths();
+  options.child_memory = child_memory_;
   TaskRunnerParts parts;
   parts.file_system = file_system_;
   parts.shuffle = shuffle_.get();

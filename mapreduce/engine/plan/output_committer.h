@@ -22,7 +22,7 @@
 namespace tusk::mapreduce {
 
 struct OutputPlace {
-  std::string target;              // absolute, within the file system
+  std::string target;              // absolute; a URI on another file system than the default
   std::string work_directory;      // its hidden sibling
   bool already_committed = false;  // by an earlier attempt of this application's driver
 };

@@ -1,0 +1,22 @@
+// The keys by which the Python package tells the engine about a program. Users set them under
+// Spark's names and in Spark's units; python/tusk/_driver/settings.py translates.
+#pragma once
+
+#include <cstdint>
+#include <cstdlib>
+#include <limits>
+#include <string>
+
+namespace tusk::mapreduce::python {
+
+// The workers' interpreter. That this key is set marks a Python program.
+inline constexpr char kInterpreterKey[] = "spark.pyspark.python";
+// The most bytes that one job may return; 0 means any number.
+inline constexpr char kMaxResultKey[] = "spark.driver.maxResultSize";
+
+inline int64_t MaxResultBytes(const std::string& value) {
+  const int64_t bytes = std::strtoll(value.c_str(), nullptr, 10);
+  return bytes > 0 ? bytes : std::numeric_limits<int64_t>::max();
+}
+
+}  // namespace tusk::mapreduce::python

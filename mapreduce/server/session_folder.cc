@@ -1,0 +1,78 @@
+#include "mapreduce/server/session_folder.h"
+
+#include <filesystem>
+#include <fstream>
+
+#include "common/config/mapred_keys.h"
+#include "common/config/yarn_keys.h"
+#include "common/net/socket.h"
+#include "mapreduce/client/job_client.h"
+
+namespace tusk::mapreduce {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Returns the address at which runners reach this machine: the one that it reaches the
+// ResourceManager from. Asking first also spares the user the clients' long patience.
+StatusOr<std::string> OwnAddress(const Configuration& configuration) {
+  ASSIGN_OR_RETURN(const std::string manager, configuration.Get(keys::kResourceManagerAddress));
+  ASSIGN_OR_RETURN(const HostPort where, ParseHostPort(manager));
+  const auto socket = Socket::Connect(where, {.timeout = std::chrono::seconds(10)});
+  if (!socket.ok()) {
+    return UnavailableError("no ResourceManager answers at " + manager + " (" +
+                            socket.status().message() +
+                            "): start the cluster, or run without one on the master local[*]");
+  }
+  ASSIGN_OR_RETURN(const auto chosen, configuration.GetRaw("spark.driver.host"));
+  ASSIGN_OR_RETURN(const SocketAddress own, socket->LocalAddress());
+  return chosen.value_or(own.host());
+}
+
+}  // namespace
+
+StatusOr<SessionFolder> SessionFolder::Read() {
+  SessionFolder session;
+  ASSIGN_OR_RETURN(session.path, RequiredVariable(kSessionVariable));
+  ASSIGN_OR_RETURN(session.configuration, Configuration::LoadDefault(""));
+  std::ifstream settings(session.path + "/settings");
+  if (!settings) return NotFoundError(session.path + " is no session's folder: it has no settings");
+  for (std::string setting; std::getline(settings, setting, '\0');) {
+    RETURN_IF_ERROR(session.configuration.AddOverride(setting));
+  }
+  if (!session.configuration.IsSet(keys::kJobMode.name)) {
+    session.configuration.Set(keys::kJobMode.name, "memory");
+  }
+  return session;
+}
+
+StatusOr<ContainerEnvironment> SubmitUnmanaged(const SessionFolder& session) {
+  ContainerEnvironment environment;
+  ASSIGN_OR_RETURN(environment.host, OwnAddress(session.configuration));
+  JobSubmission submission;
+  std::error_code error;
+  submission.program = fs::read_symlink("/proc/self/exe", error);
+  submission.configuration = session.configuration;
+  for (const auto& file : fs::directory_iterator(session.path + "/shipped", error)) {
+    submission.files[file.path().filename()] = file.path();
+  }
+  ASSIGN_OR_RETURN(const auto client, JobClient::Create(session.configuration));
+  ProgramLaunch launch;
+  ASSIGN_OR_RETURN(const yarnlite::ApplicationId id, client->Submit(submission, &launch));
+  ASSIGN_OR_RETURN(const yarnlite::ApplicationReport report, client->yarn().GetReport(id));
+  if (yarnlite::IsFinal(report.state)) {
+    return FailedPreconditionError(id.ToString() + " was refused: " + report.diagnostics);
+  }
+  environment.unmanaged_token = report.amrm_token;
+  environment.container.attempt = {id, 1};
+  environment.log_directory = session.path;
+  environment.user = launch.user;
+  environment.secret = launch.secret;
+  environment.job_name = report.name;
+  environment.staging = launch.environment[kStagingVariable];
+  environment.resources = launch.resources;
+  environment.configuration = session.configuration;
+  return environment;
+}
+
+}  // namespace tusk::mapreduce
