@@ -470,6 +470,7 @@ bool DagScheduler::TaskEnded(RunnerId runner, const std::string& runner_name, Ta
       break;
     case TaskEnd::kKilled:
     case TaskEnd::kDenied:
+    case TaskEnd::kNotBegun:
       Count(it->first, stage, counter::kKilledTasks);
       Count(it->first, stage, stage.reduces() ? counter::kKilledReduces : counter::kKilledMaps);
       break;

@@ -34,7 +34,8 @@ const std::vector<KnownGroup>& KnownGroups() {
        "",
        {kDescriptorBytesRead, kLocalBytesRead, kRemoteBytesRead, kDescriptorOnlyTasks, kInputTasks,
         kShuffleBytesWritten, kShuffleRemoteBytes, kShuffleLocalBytes, kSpilledBytes, kCacheHits,
-        kCacheMisses, kCacheSpilledBytes, kFetchFailures, kRecomputedMaps, kRunnerMemoryPeak}},
+        kCacheMisses, kCacheSpilledBytes, kFetchFailures, kRecomputedMaps, kRunnerMemoryPeak,
+        kSharedPartitions, kSpeculativeAttempts}},
   };
   return groups;
 }

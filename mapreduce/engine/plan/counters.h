@@ -105,6 +105,8 @@ inline constexpr std::string_view kCacheMisses = "CACHE_MISSES";
 inline constexpr std::string_view kCacheSpilledBytes = "CACHE_SPILLED_BYTES";
 inline constexpr std::string_view kFetchFailures = "FETCH_FAILURES";
 inline constexpr std::string_view kRecomputedMaps = "RECOMPUTED_MAP_TASKS";
+inline constexpr std::string_view kSharedPartitions = "PARTITIONS_THAT_SHARED_A_TASK";
+inline constexpr std::string_view kSpeculativeAttempts = "SPECULATIVE_ATTEMPTS";
 inline constexpr std::string_view kRunnerMemoryPeak = "RUNNER_MEMORY_BYTES_PEAK";
 }  // namespace counter
 

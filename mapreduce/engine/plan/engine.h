@@ -59,6 +59,8 @@ struct StageReport {
   int64_t finish_ms = 0;
   std::vector<int64_t> shuffle_partition_bytes;  // of a map stage: how evenly keys fell
   Counters counters;
+  std::vector<HotKey> hot_keys;  // These two are as in StageStatus.
+  std::string skew;
 };
 
 struct JobResult {
@@ -114,6 +116,9 @@ class TUSK_EXPORT Engine {
   // For nodes whose operator asks Inputs::storage: changes the level for stages that are made from
   // now on. StorageLevel::None() also drops what is cached.
   virtual void SetStorage(LineageId node, StorageLevel storage) = 0;
+
+  // Returns where a browser finds this program's page, or nothing if it has none.
+  virtual std::string page_url() const { return {}; }
 };
 
 }  // namespace tusk::mapreduce

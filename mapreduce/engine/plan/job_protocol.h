@@ -11,6 +11,7 @@
 #include "common/base/macros.h"
 #include "common/base/status.h"
 #include "mapreduce/engine/plan/counters.h"
+#include "mapreduce/engine/plan/hot_key.h"
 #include "mapreduce/engine/plan/ids.h"
 
 namespace tusk::mapreduce {
@@ -39,6 +40,9 @@ struct StageStatus {
   int64_t finish_ms = 0;  // 0: not yet
   int64_t shuffle_bytes = 0;
   std::vector<int64_t> shuffle_partition_bytes;
+  // These two are set when a map stage has finished.
+  std::vector<HotKey> hot_keys;  // The most frequent key comes first.
+  std::string skew;  // One line on the largest partition and its key; empty if the sizes are even.
 };
 
 struct RunnerStatus {
@@ -77,6 +81,8 @@ struct ProgramStatus {
   std::vector<RunnerStatus> runners;
   std::vector<WorkerStatus> workers;  // in the order in which they first ended a task
   Counters counters;
+  int64_t left_ms = -1;  // How long the running jobs may still take; negative if that is unknown.
+  std::string page_url;  // Engine::page_url
 };
 
 struct ProgramNews {

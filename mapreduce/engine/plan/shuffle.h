@@ -20,6 +20,7 @@
 #include "common/base/status.h"
 #include "mapreduce/engine/plan/counters.h"
 #include "mapreduce/engine/plan/dependency.h"
+#include "mapreduce/engine/plan/hot_key.h"
 #include "mapreduce/engine/plan/ids.h"
 
 namespace tusk::mapreduce {
@@ -38,6 +39,8 @@ struct MapOutput {
   ShuffleServer server;
   std::string path;                      // of the request, as the server knows it
   std::vector<int64_t> partition_bytes;  // stored length of each; partition p begins at their sum
+  std::vector<HotKey> hot_keys = {};
+  int64_t records = 0;  // How many records the hot keys were looked for in; 0 if that is unknown.
 
   bool operator==(const MapOutput&) const = default;
 };
@@ -113,6 +116,9 @@ class TUSK_EXPORT GroupCombiner {
 struct ShuffleWriteOptions {
   const KeyOrder* order = nullptr;    // null: bytewise. Used for ShuffleOrder::kByKey
   GroupCombiner* combiner = nullptr;  // null: none. With one, equal keys meet even without an order
+  // Turns an encoded key into text for people. ShuffleSink::Finish calls it for the few most
+  // frequent keys. If it is not set, the engine looks for no hot keys.
+  std::function<std::string(std::string_view key)> key_text = nullptr;
 };
 
 struct ShuffleReadOptions {

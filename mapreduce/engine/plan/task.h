@@ -33,6 +33,9 @@ struct TaskSpec {
   std::vector<Split> splits;
   std::vector<ShuffleRead> reads;
   std::string properties;  // JobRequest::properties
+  // Tiny partitions that share this task. They run after it in the same slot, and each has an
+  // outcome of its own. They have no followers themselves.
+  std::vector<TaskSpec> followers;
 
   bool operator==(const TaskSpec&) const = default;
 };
@@ -53,6 +56,7 @@ enum class TaskEnd : uint8_t {
   kFetchFailed = 2,  // does not: a map output was gone
   kKilled = 3,       // does not: the driver asked for it
   kDenied = 4,       // does not: another attempt was granted the commit
+  kNotBegun = 5,     // does not: a follower was taken back before its turn
 };
 
 struct TaskOutcome {

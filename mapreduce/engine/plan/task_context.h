@@ -90,6 +90,10 @@ class TUSK_EXPORT TaskContext {
   virtual StatusOr<std::vector<std::string>> AllGather(std::string /*message*/) {
     return FailedPreconditionError("It is not in a barrier stage.");
   }
+
+  // For a shuffle's writer whose keys the engine cannot see: says that about `records` records of
+  // this attempt had the key `text` and went to `partition`. Call it once for each frequent key.
+  virtual void NoteHotKey(int /*partition*/, std::string /*text*/, int64_t /*records*/) {}
 };
 
 // The inputs of one operator for one partition of its lineage node.

@@ -79,6 +79,7 @@ struct RunnerWelcome {
 
 struct TaskKill {
   TaskAttemptId id;
+  bool unless_begun = false;  // It takes back a follower (TaskSpec::followers) that still waits.
 };
 
 struct CommitAnswer {
