@@ -125,6 +125,10 @@ StatusOr<mapreduce::JobResult> Job::Run() {
   return engine_->Run(request);
 }
 
+Job Program::NewJobOf(std::string name, const Job::Parts& parts) {
+  return Job(engine_, std::move(name), parts);
+}
+
 int Program::RunOnArguments(Job job) {
   if (args_.size() < 2) {
     return Finish(InvalidArgumentError(std::string("Usage: ") + program_invocation_short_name +

@@ -16,8 +16,6 @@
 //     return program.Finish(job.Run());
 //   }
 //
-// The same binary is driver and runner. In a runner Open never returns: it serves tasks, so nothing
-// before it may have effects. `tusk job run PROGRAM ARGS` starts it.
 // Threads: a Job belongs to one thread; several jobs of one program may run at a time.
 #pragma once
 
@@ -30,10 +28,23 @@
 #include "common/base/status.h"
 #include "mapreduce/api/job_checks.h"
 #include "mapreduce/api/phases.h"
-#include "mapreduce/engine/plan/engine.h"
-#include "mapreduce/engine/plan/program_stamp.h"  // IWYU pragma: keep
+#include "mapreduce/api/program.h"
 
 namespace tusk {
+
+// A job's parts, as operators of the engine.
+struct mapreduce::JobParts {
+  using Splitter = StatusOr<std::vector<PartitionInput>> (*)(FileSystem&, const JobOptions&,
+                                                             const std::vector<std::string>& paths);
+
+  Splitter splitter = nullptr;
+  const OpDescriptor* map = nullptr;
+  const OpDescriptor* shuffle = nullptr;  // null: map-only
+  const OpDescriptor* reduce = nullptr;
+  const OpDescriptor* output = nullptr;
+  // Of the mappers' pairs, for 0 reducers; null: the Output cannot write them.
+  const OpDescriptor* map_output = nullptr;
+};
 
 class TUSK_EXPORT Job {
  public:
@@ -52,19 +63,8 @@ class TUSK_EXPORT Job {
 
  public:
   // For streaming and other jobs whose parts are chosen at run time.
-  using Splitter = StatusOr<std::vector<mapreduce::PartitionInput>> (*)(
-      FileSystem&, const mapreduce::JobOptions&, const std::vector<std::string>& paths);
-
-  // The parts, as operators of the engine.
-  struct Parts {
-    Splitter splitter = nullptr;
-    const mapreduce::OpDescriptor* map = nullptr;
-    const mapreduce::OpDescriptor* shuffle = nullptr;  // null: map-only
-    const mapreduce::OpDescriptor* reduce = nullptr;
-    const mapreduce::OpDescriptor* output = nullptr;
-    // Of the mappers' pairs, for 0 reducers; null: the Output cannot write them.
-    const mapreduce::OpDescriptor* map_output = nullptr;
-  };
+  using Parts = mapreduce::JobParts;
+  using Splitter = Parts::Splitter;
 
  private:
   friend class Program;
@@ -96,51 +96,15 @@ class TUSK_EXPORT Job {
   mapreduce::JobOptions options_;
 };
 
-class TUSK_EXPORT Program {
- public:
-  // Never returns in a runner. A program started by hand is told, in one line, to use `tusk job
-  // run`, and ends with 2. (Defined by mapreduce/server, joined when the program is linked.)
-  static Program Open(int argc, char** argv);
-  // For tests: over an engine of one's own.
-  Program(std::shared_ptr<mapreduce::Engine> engine, std::vector<std::string> args)
-      : engine_(std::move(engine)), args_(std::move(args)) {}
+template <class J>
+Job Program::NewJob(std::string name) {
+  return NewJobOf(std::move(name), Job::PartsOf<J>());
+}
 
-  // What the user gave after PROGRAM.
-  const std::vector<std::string>& args() const { return args_; }
-  mapreduce::Engine& engine() { return *engine_; }
-  FileSystem& file_system() { return *engine_->file_system(); }
-  // For programs of many jobs, before the first one: whether an earlier attempt of this program has
-  // written `directory` already. kAlreadyExists: somebody else has.
-  StatusOr<bool> OutputIsDone(const std::string& directory) {
-    return engine_->OutputIsDone({directory});
-  }
-
-  template <class J>
-  Job NewJob(std::string name) {
-    return NewJobOf(std::move(name), Job::PartsOf<J>());
-  }
-  Job NewJobOf(std::string name, const Job::Parts& parts) {
-    return Job(engine_, std::move(name), parts);
-  }
-
-  // The whole of a main for a job that takes `IN... OUT`: runs it and returns main's exit code.
-  template <class J>
-  int Run(std::string name) {
-    return RunOnArguments(NewJob<J>(std::move(name)));
-  }
-
-  // An exit code for main: 0, or 1 after showing the error to the submitter.
-  int Finish(const Status& status);
-  int Finish(const StatusOr<mapreduce::JobResult>& result) {
-    return Finish(result.ok() ? Status::Ok() : result.status());
-  }
-
- private:
-  int RunOnArguments(Job job);
-
-  std::shared_ptr<mapreduce::Engine> engine_;
-  std::vector<std::string> args_;
-};
+template <class J>
+int Program::Run(std::string name) {
+  return RunOnArguments(NewJob<J>(std::move(name)));
+}
 
 template <class J>
 Job::Parts Job::PartsOf() {

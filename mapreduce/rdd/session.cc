@@ -19,10 +19,4 @@ Rdd<std::string_view> Session::TextFile(const std::string& path, int partitions,
                                               where));
 }
 
-int Session::Finish(const Status& status) {
-  if (status.ok()) return 0;
-  engine_->Print(status.message() + "\n");
-  return 1;
-}
-
 }  // namespace tusk
