@@ -59,6 +59,10 @@ std::string_view FormatName(CompressionFormat format) {
   return InfoOf(format).name;
 }
 
+std::string_view FormatHadoopClass(CompressionFormat format) {
+  return InfoOf(format).hadoop_class;
+}
+
 std::string_view FormatExtension(CompressionFormat format) {
   return InfoOf(format).extension;
 }

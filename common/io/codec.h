@@ -24,6 +24,8 @@ std::string_view FormatName(CompressionFormat format);
 // "gzip", "zlib" or "deflate", "bzip2", "lz4", "snappy", "zstd", "none", and Hadoop's codec class
 // names (org.apache.hadoop.io.compress.GzipCodec, ...).
 StatusOr<CompressionFormat> ParseFormat(std::string_view name);
+// Returns the name of Hadoop's codec class; "" for kNone.
+std::string_view FormatHadoopClass(CompressionFormat format);
 // ".gz", ...; "" for kNone.
 std::string_view FormatExtension(CompressionFormat format);
 

@@ -5,4 +5,5 @@
 #include "mapreduce/api/job.h"
 #include "mapreduce/api/words.h"
 #include "mapreduce/formats/fixed_length.h"
+#include "mapreduce/formats/sequence_file.h"
 #include "mapreduce/formats/text.h"

@@ -19,6 +19,7 @@ namespace tusk {
 
 struct TextOutput;
 struct FixedLengthOutput;
+struct SequenceFileOutput;
 
 namespace mapreduce {
 
@@ -129,7 +130,8 @@ struct JobChecks {
 
   // Our own outputs write any types that have a Writable; another may know its job's types only.
   static constexpr bool kAnyOutput = std::is_same_v<typename J::Output, TextOutput> ||
-                                     std::is_same_v<typename J::Output, FixedLengthOutput>;
+                                     std::is_same_v<typename J::Output, FixedLengthOutput> ||
+                                     std::is_same_v<typename J::Output, SequenceFileOutput>;
   // What the job's Output is given.
   template <class OutK, class OutV>
   static constexpr bool kOutput =

@@ -148,6 +148,45 @@ struct Writable<T> {
   }
 };
 
+// No key, or no value. A text output leaves it out, and the separator with it.
+struct NullWritable {
+  auto operator<=>(const NullWritable&) const = default;
+};
+
+template <>
+struct Writable<NullWritable> {
+  using Encoding = NullWritable;
+
+  static void Encode(NullWritable, std::string*) {}
+  static bool Decode(std::string_view bytes, NullWritable*) { return bytes.empty(); }
+  static void AppendText(NullWritable, std::string* out) { out->append("(null)"); }
+};
+
+// Bytes that are no text. A text output shows them as Java does: "0a ff".
+struct BytesWritable {
+  std::string bytes;
+
+  auto operator<=>(const BytesWritable&) const = default;
+};
+
+template <>
+struct Writable<BytesWritable> {
+  using Encoding = encoding::Text;
+
+  static void Encode(const BytesWritable& value, std::string* out) { out->append(value.bytes); }
+  static bool Decode(std::string_view bytes, BytesWritable* out) {
+    out->bytes.assign(bytes);
+    return true;
+  }
+  static void AppendText(const BytesWritable& value, std::string* out) {
+    constexpr std::string_view digits = "0123456789abcdef";
+    for (const char byte : value.bytes) {
+      out->append({digits[(byte >> 4) & 15], digits[byte & 15], ' '});
+    }
+    if (!value.bytes.empty()) out->pop_back();
+  }
+};
+
 namespace encoding {
 
 template <class T>

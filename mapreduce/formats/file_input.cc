@@ -26,7 +26,7 @@ class SplitSource final : public ByteSource {
     }
     // By position: a stream would be opened to the end of the block and broken off.
     ASSIGN_OR_RETURN(const size_t got, file_->PRead(at, to, std::min(size, beyond_)));
-    beyond_ *= 2;
+    if (beyond_ < size) beyond_ *= 2;
     RETURN_IF_ERROR(file_->Seek(at + static_cast<int64_t>(got)));
     return got;
   }
@@ -71,17 +71,6 @@ class DecompressedSource final : public ByteSource {
 bool IsHidden(std::string_view path) {
   const std::string_view name = path.substr(path.rfind('/') + 1);
   return name.empty() || name[0] == '_' || name[0] == '.';
-}
-
-StatusOr<int64_t> SizeOption(const JobOptions& options, std::string_view key, int64_t fallback) {
-  const auto text = options.Get(key);
-  if (!text.has_value()) return fallback;
-  int64_t value = 0;
-  const auto parsed = std::from_chars(text->data(), text->data() + text->size(), value);
-  if (parsed.ec != std::errc() || parsed.ptr != text->data() + text->size() || value < 0) {
-    return InvalidArgumentError(std::string(key) + "=" + *text + " is not a number of bytes");
-  }
-  return value;
 }
 
 std::vector<std::string> HostsAt(const LocatedBlocks& located, int64_t offset) {
@@ -168,6 +157,17 @@ bool IsTrue(const std::optional<std::string>& text, bool fallback) {
   return word == "true" || (fallback && word != "false");
 }
 
+StatusOr<int64_t> SizeOption(const JobOptions& options, std::string_view key, int64_t fallback) {
+  const auto text = options.Get(key);
+  if (!text.has_value()) return fallback;
+  int64_t value = 0;
+  const auto parsed = std::from_chars(text->data(), text->data() + text->size(), value);
+  if (parsed.ec != std::errc() || parsed.ptr != text->data() + text->size() || value < 0) {
+    return InvalidArgumentError(std::string(key) + "=" + *text + " is not a number of bytes");
+  }
+  return value;
+}
+
 StatusOr<std::vector<FileEntry>> ListInput(FileSystem& fs, const std::vector<std::string>& paths,
                                            const JobOptions& options) {
   const bool recursive = IsTrue(options.Get(input_option::kRecursive));
@@ -235,11 +235,16 @@ std::unique_ptr<ByteSource> MakeSplitSource(std::shared_ptr<FileReader> file, in
 }
 
 StatusOr<SplitFile> SplitFile::Open(TaskContext& task, const FileSplit& split, int64_t offset) {
+  const CompressionFormat format =
+      split.file_length == 0 ? CompressionFormat::kNone : FormatOfFileName(split.path);
+  return OpenAs(task, split, offset, format);
+}
+
+StatusOr<SplitFile> SplitFile::OpenAs(TaskContext& task, const FileSplit& split, int64_t offset,
+                                      CompressionFormat format) {
   SplitFile opened;
   ASSIGN_OR_RETURN(FileSystem* const fs, FileSystemOf(task.file_system(), split.path));
   ASSIGN_OR_RETURN(opened.file_, fs->Open(split.path));
-  const CompressionFormat format =
-      split.file_length == 0 ? CompressionFormat::kNone : FormatOfFileName(split.path);
   opened.compressed_ = format != CompressionFormat::kNone;
   if (opened.compressed_) {
     ASSIGN_OR_RETURN(auto decompressor, NewDecompressor(format));

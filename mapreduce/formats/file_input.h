@@ -40,6 +40,9 @@ TUSK_EXPORT std::optional<std::string> JobSetting(const TaskContext& task,
                                                   const JobOptions& options, std::string_view key);
 // As Hadoop reads a yes or no: whatever is neither counts as the default.
 TUSK_EXPORT bool IsTrue(const std::optional<std::string>& text, bool fallback = false);
+// Reads a setting that is a number of bytes.
+TUSK_EXPORT StatusOr<int64_t> SizeOption(const JobOptions& options, std::string_view key,
+                                         int64_t fallback);
 
 namespace input_option {
 // Folders within an input folder: read what is in them, too; or leave them out. Without either they
@@ -89,6 +92,9 @@ class TUSK_EXPORT SplitFile {
  public:
   // Positioned at `offset`; compressed files only at 0.
   static StatusOr<SplitFile> Open(TaskContext& task, const FileSplit& split, int64_t offset);
+  // The same, whatever the file's name says of its compression.
+  static StatusOr<SplitFile> OpenAs(TaskContext& task, const FileSplit& split, int64_t offset,
+                                    CompressionFormat format);
 
   ByteSource* source() { return source_.get(); }
   // Up to `count` bytes from `offset` on, as they lie in the file; less at its end only.

@@ -74,10 +74,12 @@ struct TextOutput {
     }
     Status Write(const K& key, const V& value) {
       std::string* out = file_.buffer();
-      Writable<K>::AppendText(key, out);
-      out->append(separator_);
-      Writable<V>::AppendText(value, out);
-      out->push_back('\n');
+      constexpr bool has_key = !std::is_same_v<K, NullWritable>;
+      constexpr bool has_value = !std::is_same_v<V, NullWritable>;
+      if constexpr (has_key) Writable<K>::AppendText(key, out);
+      if constexpr (has_key && has_value) out->append(separator_);
+      if constexpr (has_value) Writable<V>::AppendText(value, out);
+      if constexpr (has_key || has_value) out->push_back('\n');
       return file_.Flushed();
     }
     Status Close() { return file_.Close(); }
