@@ -118,7 +118,11 @@ StatusOr<HttpClientResponse> HttpClient::Exchange(Socket& socket, const HttpClie
   std::string held;
   std::string piece;
   const std::unique_ptr<char[]> buffer(new char[kReceiveSize]);
+  const TimePoint asked = Clock::Real()->Now();
   while (!parser->done()) {
+    if (Clock::Real()->Now() - asked > options_.answer_timeout) {
+      return DeadlineExceededError(socket.peer() + " answers too slowly");
+    }
     auto got = socket.ReceiveSome(buffer.get(), kReceiveSize, Deadline::After(options_.timeout));
     if (!got.ok()) return sent.ok() ? got.status() : sent;
     if (*got == 0) {

@@ -28,6 +28,7 @@ struct HttpClientOptions {
   size_t max_header_bytes = 64 << 10;
   size_t max_body_bytes = 64 << 20;  // of answers that are not streamed
   int max_idle_per_host = 4;
+  Duration answer_timeout = Duration::max();  // Bounds an answer that keeps trickling in.
 };
 
 struct HttpClientRequest {

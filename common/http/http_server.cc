@@ -8,6 +8,7 @@
 #include <array>
 #include <cerrno>
 #include <set>
+#include <system_error>
 #include <thread>
 #include <unordered_map>
 #include <vector>
@@ -34,10 +35,11 @@ class HttpServer::Impl {
   explicit Impl(const HttpServerOptions& options) : options_(options) {}
   ~Impl() { Stop(); }
 
-  void Route(std::string method, std::string_view pattern, HttpHandler handler, HttpBody body) {
+  void Route(std::string method, std::string_view pattern, HttpHandler handler, HttpBody body,
+             bool relays) {
     const int index = router_.Add(std::move(method), pattern);
     CHECK_EQ(index, static_cast<int>(handlers_.size()));
-    handlers_.push_back({std::move(handler), body});
+    handlers_.push_back({std::move(handler), body, relays});
   }
 
   Status Start();
@@ -49,6 +51,7 @@ class HttpServer::Impl {
   struct Handler {
     HttpHandler handle;
     HttpBody body;
+    bool relays;
   };
 
   void Run();
@@ -59,6 +62,10 @@ class HttpServer::Impl {
   void Ready(int fd);
   void CloseIdle(TimePoint now);
   void Serve(ConnectionPtr connection) EXCLUDES(mu_);
+  Router::Match Find(const HttpRequest& request) const;
+  // Returns null when the system has no threads to give.
+  ThreadPool* RelayPool() EXCLUDES(mu_);
+  void Answer(ConnectionPtr connection, StatusOr<HttpRequest> request) EXCLUDES(mu_);
   HttpResponse Handle(HttpConnection& connection, HttpRequest& request);
   void Wake() {
     const uint64_t one = 1;
@@ -88,6 +95,7 @@ class HttpServer::Impl {
   Mutex mu_;
   std::set<HttpConnection*> active_ GUARDED_BY(mu_);
   std::vector<ConnectionPtr> returned_ GUARDED_BY(mu_);
+  std::unique_ptr<ThreadPool> relay_pool_ GUARDED_BY(mu_);
 };
 
 Status HttpServer::Impl::Start() {
@@ -121,6 +129,12 @@ void HttpServer::Impl::Stop() {
     for (HttpConnection* connection : active_) connection->socket().Shutdown();
   }
   pool_->Stop();
+  std::unique_ptr<ThreadPool> relays;
+  {
+    MutexLock lock(mu_);
+    relays = std::move(relay_pool_);
+  }
+  relays.reset();
   MutexLock lock(mu_);
   returned_.clear();
 }
@@ -243,8 +257,34 @@ void HttpServer::Impl::Serve(ConnectionPtr connection) {
     active_.insert(connection.get());
   }
   if (stopping_) connection->socket().Shutdown();
-  bool keep = false;
   auto request = connection->TakeRequest();
+  const int route = request.ok() ? Find(*request).route : -1;
+  ThreadPool* const apart = route >= 0 && handlers_[route].relays ? RelayPool() : nullptr;
+  if (apart == nullptr) return Answer(std::move(connection), std::move(request));
+  auto shared = std::make_shared<ConnectionPtr>(std::move(connection));
+  apart->Post([this, shared, taken = *std::move(request)] {
+    if (stopping_) return Answer(std::move(*shared), UnavailableError("the server stops"));
+    Answer(std::move(*shared), taken);
+  });
+}
+
+Router::Match HttpServer::Impl::Find(const HttpRequest& request) const {
+  const std::string_view target = request.target;
+  return router_.Find(request.method, target.substr(0, target.find('?')));
+}
+
+ThreadPool* HttpServer::Impl::RelayPool() {
+  MutexLock lock(mu_);
+  try {
+    if (!relay_pool_) relay_pool_ = std::make_unique<ThreadPool>("http-relay", kRelayThreads);
+  } catch (const std::system_error&) {
+    return nullptr;
+  }
+  return relay_pool_.get();
+}
+
+void HttpServer::Impl::Answer(ConnectionPtr connection, StatusOr<HttpRequest> request) {
+  bool keep = false;
   if (!request.ok()) {
     connection->AnswerError(request.status());
   } else {
@@ -269,8 +309,7 @@ void HttpServer::Impl::Serve(ConnectionPtr connection) {
 }
 
 HttpResponse HttpServer::Impl::Handle(HttpConnection& connection, HttpRequest& request) {
-  const std::string_view target = request.target;
-  const Router::Match match = router_.Find(request.method, target.substr(0, target.find('?')));
+  const Router::Match match = Find(request);
   if (match.route < 0) {
     if (match.method_allowed)
       return HttpResponse::Text(404, "no such page: " + request.path + "\n");
@@ -293,7 +332,11 @@ HttpServer::~HttpServer() = default;
 
 void HttpServer::Route(std::string method, std::string_view pattern, HttpHandler handler,
                        HttpBody body) {
-  impl_->Route(std::move(method), pattern, std::move(handler), body);
+  impl_->Route(std::move(method), pattern, std::move(handler), body, /*relays=*/false);
+}
+
+void HttpServer::RouteRelay(std::string method, std::string_view pattern, HttpHandler handler) {
+  impl_->Route(std::move(method), pattern, std::move(handler), HttpBody::kWhole, /*relays=*/true);
 }
 
 Status HttpServer::Start() {

@@ -48,6 +48,10 @@ class HttpServer {
   // Before Start. Patterns as in router.h.
   void Route(std::string method, std::string_view pattern, HttpHandler handler,
              HttpBody body = HttpBody::kWhole);
+  // As Route, for a handler that waits for other servers. Such handlers share kRelayThreads threads
+  // of their own, made at the first request, so that they hold up no other route.
+  static constexpr int kRelayThreads = 24;
+  void RouteRelay(std::string method, std::string_view pattern, HttpHandler handler);
 
   // kAlreadyExists naming the process that holds the port.
   Status Start();

@@ -1,5 +1,6 @@
 #include "datanode/web/status_pages.h"
 
+#include "common/http/html.h"
 #include "common/metrics/jmx_json.h"
 
 namespace tusk::datanode {
@@ -27,45 +28,28 @@ std::string VolumeInfoJson(const ReplicaStore* store) {
   return json + "}";
 }
 
-std::string HtmlEscape(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    if (c == '<') {
-      out += "&lt;";
-    } else if (c == '&') {
-      out += "&amp;";
-    } else {
-      out += c;
-    }
-  }
-  return out;
-}
-
 std::string MiB(int64_t bytes) {
   return std::to_string(bytes >> 20) + " MiB";
 }
 
 std::string Page(const ReplicaStore* store, const StatusPageFacts& facts) {
-  std::string html = "<!doctype html><title>DataNode " + HtmlEscape(facts.name) +
-                     "</title><style>body{font-family:sans-serif;margin:2em}td,th{padding:.2em 1em;"
-                     "text-align:left}</style><h1>DataNode " +
-                     HtmlEscape(facts.name) + "</h1><p>Tusk " + HtmlEscape(facts.software_version) +
-                     ". ";
+  std::string state = "Tusk " + facts.software_version + ". ";
   for (const NamenodeFacts& namenode : facts.namenodes) {
-    html += "NameNode " + HtmlEscape(namenode.address) + ": " +
-            (namenode.registered() ? "registered" : "not reached") + ". ";
+    state += "NameNode " + namenode.address + ": " +
+             (namenode.registered() ? "registered" : "not reached") + ". ";
   }
-  html += "Pool " + HtmlEscape(store->identity().block_pool_id) + ". " +
-          std::to_string(facts.streams()) +
-          " block streams are moving.</p><table><tr><th>Volume<th>Type<th>Replicas<th>Used"
-          "<th>Free<th>State";
+  state += "Pool " + store->identity().block_pool_id + ". " + std::to_string(facts.streams()) +
+           " block streams are moving.";
+  Html rows;
   for (const VolumeReport& volume : store->VolumeReports()) {
-    html += "<tr><td>" + HtmlEscape(volume.dir) + "<td>" +
-            std::string(StorageTypeName(volume.type)) + "<td>" + std::to_string(volume.replicas) +
-            "<td>" + MiB(volume.space.dfs_used_bytes) + "<td>" + MiB(volume.space.remaining_bytes) +
-            "<td>" + (volume.space.failed ? "failed" : "ok");
+    rows += HtmlRow({volume.dir, StorageTypeName(volume.type), volume.replicas,
+                     MiB(volume.space.dfs_used_bytes), MiB(volume.space.remaining_bytes),
+                     volume.space.failed ? "failed" : "ok"});
   }
-  return html + "</table><p><a href=/jmx>/jmx</a> <a href=/prom>/prom</a></p>\n";
+  return HtmlPage("DataNode " + facts.name,
+                  HtmlParagraph(state) +
+                      HtmlTable({"Volume", "Type", "Replicas", "Used", "Free", "State"}, rows) +
+                      Markup("<p><a href=/jmx>/jmx</a> <a href=/prom>/prom</a></p>\n"));
 }
 
 }  // namespace

@@ -1,2 +1,2 @@
-tusk_library(mapreduce_report SRCS quantity.cc svg_chart.cc report_html.cc)
+tusk_library(mapreduce_report SRCS quantity.cc svg_chart.cc report_html.cc DEPS common_html)
 tusk_test(mapreduce_report_test SRCS report_html_test.cc DEPS mapreduce_report GTest::gmock LABELS unit)

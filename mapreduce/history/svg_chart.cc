@@ -4,6 +4,7 @@
 #include <cmath>
 #include <cstdio>
 
+#include "common/http/html.h"
 #include "mapreduce/history/quantity.h"
 
 namespace tusk::mapreduce {
@@ -163,32 +164,6 @@ std::string Curve(const LineChart& chart, const LineChart::Series& series, const
 }
 
 }  // namespace
-
-std::string EscapeHtml(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    switch (c) {
-      case '&':
-        out += "&amp;";
-        break;
-      case '<':
-        out += "&lt;";
-        break;
-      case '>':
-        out += "&gt;";
-        break;
-      case '"':
-        out += "&quot;";
-        break;
-      case '\'':
-        out += "&#39;";
-        break;
-      default:
-        out.push_back(c);
-    }
-  }
-  return out;
-}
 
 std::string RenderSvg(const BarChart& chart) {
   double longest = 0;

@@ -7,60 +7,42 @@
 #include <charconv>
 #include <string>
 
+#include "common/http/html.h"
 #include "yarnlite/nodemanager/logs.h"
 
 namespace tusk::yarnlite {
 namespace {
 
-std::string Escape(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    if (c == '&') {
-      out += "&amp;";
-    } else if (c == '<') {
-      out += "&lt;";
-    } else {
-      out += c;
-    }
-  }
-  return out;
-}
-
-std::string Page(const std::string& title, const std::string& body) {
-  return "<!DOCTYPE html><html><head><meta charset=\"utf-8\"><title>" + Escape(title) +
-         "</title><style>body{font-family:sans-serif;margin:2em}</style></head><body><h1>" +
-         Escape(title) + "</h1>\n" + body + "</body></html>\n";
-}
-
 HttpResponse StatePage(const NodeManager& core) {
   const NodeHeartbeat state = core.Heartbeat();
-  std::string body = "<p>" + Escape(core.options().capability.ToString()) + ", " +
-                     std::to_string(state.used_memory_mb) + " MB measured in " +
-                     std::to_string(state.running_containers) + " containers</p>\n";
+  Html body = Markup(
+      "<p>{}, {} MB measured in {} containers</p>\n",
+      {core.options().capability.ToString(), state.used_memory_mb, state.running_containers});
   if (!state.health_report.empty()) {
-    body += "<p><b>Unhealthy:</b> " + Escape(state.health_report) + "</p>\n";
+    body += Markup("<p class=bad><b>Unhealthy:</b> {}</p>\n", {state.health_report});
   }
-  body += "<ul>\n";
+  Html list;
   for (const ContainerStatus& status : core.Registration().containers) {
     const std::string id = status.id.ToString();
-    body += "<li><a href=\"/node/containerlogs/" + id + "\">" + id + "</a></li>\n";
+    list += Markup("<li>{}</li>\n", {HtmlLink("/node/containerlogs/" + id, id)});
   }
-  return HttpResponse::Html(Page("NodeManager " + core.options().id.ToString(), body + "</ul>\n"));
+  body += Markup("<ul>\n{}</ul>\n", {list});
+  return HttpResponse::Html(HtmlPage("NodeManager " + core.options().id.ToString(), body));
 }
 
 HttpResponse LogListPage(const NodeManager& core, const std::string& text) {
   const auto id = ContainerId::Parse(text);
   if (!id.ok()) return HttpResponse::Error(id.status());
-  std::string list;
+  Html list;
   for (const LogFile& file : ListLogs(core.options().log_dirs, id->attempt.application)) {
     if (file.container != *id) continue;
-    list += "<li><a href=\"/node/containerlogs/" + text + "/" + PercentEncode(file.name) + "\">" +
-            Escape(file.name) + "</a> " + std::to_string(file.size_bytes) + " bytes</li>\n";
+    const std::string url = "/node/containerlogs/" + text + "/" + PercentEncode(file.name);
+    list += Markup("<li>{} {} bytes</li>\n", {HtmlLink(url, file.name), file.size_bytes});
   }
   if (list.empty()) {
     return HttpResponse::Error(NotFoundError("no logs of " + text + " on this node"));
   }
-  return HttpResponse::Html(Page("Logs of " + text, "<ul>\n" + list + "</ul>\n"));
+  return HttpResponse::Html(HtmlPage("Logs of " + text, Markup("<ul>\n{}</ul>\n", {list})));
 }
 
 // "/CONTAINER/FILE", as our own pages write it, or "/CONTAINER/USER", as Hadoop's do.

@@ -1,2 +1,4 @@
-tusk_library(yarnlite_resourcemanager_web SRCS cluster_pages.cc
-             DEPS yarnlite_resourcemanager common_http common_metrics)
+tusk_library(yarnlite_resourcemanager_web SRCS application_proxy.cc cluster_pages.cc tracking_url.cc
+             DEPS yarnlite_resourcemanager common_http common_metrics common_net)
+tusk_test(yarnlite_proxy_test SRCS application_proxy_test.cc DEPS yarnlite_resourcemanager_web common_testing
+          LABELS unit)

@@ -7,44 +7,12 @@
 #include <string>
 #include <vector>
 
+#include "common/http/html.h"
+#include "yarnlite/resourcemanager/web/application_proxy.h"
 #include "yarnlite/resourcemanager/web/json_object.h"
 
 namespace tusk::yarnlite {
 namespace {
-
-std::string Escape(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    if (c == '&') {
-      out += "&amp;";
-    } else if (c == '<') {
-      out += "&lt;";
-    } else if (c == '>') {
-      out += "&gt;";
-    } else if (c == '"') {
-      out += "&quot;";
-    } else {
-      out += c;
-    }
-  }
-  return out;
-}
-
-std::string Row(const std::vector<std::string>& cells, const char* tag = "td") {
-  std::string row = "<tr>";
-  for (const std::string& cell : cells) {
-    row += std::string("<") + tag + ">" + cell + "</" + tag + ">";
-  }
-  return row + "</tr>\n";
-}
-
-std::string Page(const std::string& title, const std::string& body) {
-  return "<!DOCTYPE html><html><head><meta charset=\"utf-8\"><title>" + Escape(title) +
-         "</title><style>body{font-family:sans-serif;margin:2em}table{border-collapse:collapse}"
-         "td,th{border:1px solid #ccc;padding:.3em .6em;text-align:left;vertical-align:top}"
-         "</style></head><body><h1>" +
-         Escape(title) + "</h1>\n" + body + "</body></html>\n";
-}
 
 std::string Percent(float progress) {
   return std::to_string(static_cast<int>(progress * 100)) + "%";
@@ -52,41 +20,36 @@ std::string Percent(float progress) {
 
 // ---- pages
 
-std::string ApplicationsTable(const std::vector<ApplicationReport>& reports) {
-  std::string table = "<table>\n" + Row({"Application", "Name", "Type", "User", "State",
-                                         "Final state", "Progress", "Containers", "Diagnostics"},
-                                        "th");
+Html ApplicationsTable(const std::vector<ApplicationReport>& reports) {
+  Html rows;
   for (auto it = reports.rbegin(); it != reports.rend(); ++it) {
     const std::string id = it->id.ToString();
-    table += Row({"<a href=\"/cluster/app/" + id + "\">" + id + "</a>", Escape(it->name),
-                  Escape(it->type), Escape(it->user), std::string(ApplicationStateName(it->state)),
-                  std::string(FinalStatusName(it->final_status)), Percent(it->progress),
-                  std::to_string(it->used_containers), Escape(it->diagnostics)});
+    const Html name = HasOwnPage(*it) ? HtmlLink("/proxy/" + id + "/", it->name) : Html(it->name);
+    rows += HtmlRow({HtmlLink("/cluster/app/" + id, id), name, it->type, it->user,
+                     ApplicationStateName(it->state), FinalStatusName(it->final_status),
+                     Percent(it->progress), it->used_containers, it->diagnostics});
   }
-  return table + "</table>\n";
+  return HtmlTable({"Application", "Name", "Type", "User", "State", "Final state", "Progress",
+                    "Containers", "Diagnostics"},
+                   rows);
 }
 
-std::string NodesTable(const std::vector<NodeReport>& nodes) {
-  std::string table =
-      "<table>\n" +
-      Row({"Node", "Rack", "State", "Containers", "Used", "Capacity", "Health"}, "th");
+Html NodesTable(const std::vector<NodeReport>& nodes) {
+  Html rows;
   for (const NodeReport& node : nodes) {
-    table += Row({"<a href=\"http://" + Escape(node.http_address) + "/\">" +
-                      Escape(node.id.ToString()) + "</a>",
-                  Escape(node.rack), std::string(NodeStateName(node.state)),
-                  std::to_string(node.containers), Escape(node.used.ToString()),
-                  Escape(node.capability.ToString()), Escape(node.health_report)});
+    rows += HtmlRow({HtmlLink("http://" + node.http_address + "/", node.id.ToString()), node.rack,
+                     NodeStateName(node.state), node.containers, node.used.ToString(),
+                     node.capability.ToString(), node.health_report});
   }
-  return table + "</table>\n";
+  return HtmlTable({"Node", "Rack", "State", "Containers", "Used", "Capacity", "Health"}, rows);
 }
 
 HttpResponse ClusterPage(const ResourceManager& core) {
   const auto [used, total] = core.UsedAndTotal();
-  return HttpResponse::Html(
-      Page("ResourceManager", "<p>" + Escape(used.ToString()) + " of " + Escape(total.ToString()) +
-                                  " in use</p>\n<h2>Applications</h2>\n" +
-                                  ApplicationsTable(core.Applications()) + "<h2>Nodes</h2>\n" +
-                                  NodesTable(core.Nodes())));
+  Html body = HtmlParagraph(used.ToString() + " of " + total.ToString() + " in use");
+  body += HtmlHeading("Applications") + ApplicationsTable(core.Applications());
+  body += HtmlHeading("Nodes") + NodesTable(core.Nodes());
+  return HttpResponse::Html(HtmlPage("ResourceManager", body));
 }
 
 HttpResponse ApplicationPage(const ResourceManager& core, const std::string& text) {
@@ -94,24 +57,25 @@ HttpResponse ApplicationPage(const ResourceManager& core, const std::string& tex
   if (!id.ok()) return HttpResponse::Error(id.status());
   const auto report = core.Report({}, *id);
   if (!report.ok()) return HttpResponse::Error(report.status());
-  std::string body = ApplicationsTable({report->report}) + "<h2>Attempts</h2>\n<table>\n" +
-                     Row({"Attempt", "Master", "Host", "Diagnostics", "Containers now"}, "th");
   const auto attempts = core.Attempts(*id);
   if (!attempts.ok()) return HttpResponse::Error(attempts.status());
+  Html rows;
   for (const AttemptReport& attempt : *attempts) {
-    std::string containers;
+    Html containers;
     if (const auto live = core.Containers(attempt.id); live.ok()) {
       for (const ContainerReport& container : *live) {
-        containers += "<a href=\"http://" + Escape(container.node_http_address) +
-                      "/node/containerlogs/" + container.id.ToString() + "\">" +
-                      container.id.ToString() + "</a> on " + Escape(container.node.ToString()) +
-                      "<br>";
+        const std::string name = container.id.ToString();
+        const std::string logs =
+            "http://" + container.node_http_address + "/node/containerlogs/" + name;
+        containers += Markup("{} on {}<br>", {HtmlLink(logs, name), container.node.ToString()});
       }
     }
-    body += Row({attempt.id.ToString(), attempt.master_container.ToString(), Escape(attempt.host),
-                 Escape(attempt.diagnostics), containers});
+    rows += HtmlRow({attempt.id.ToString(), attempt.master_container.ToString(), attempt.host,
+                     attempt.diagnostics, containers});
   }
-  return HttpResponse::Html(Page(text, body + "</table>\n"));
+  return HttpResponse::Html(HtmlPage(
+      text, ApplicationsTable({report->report}) + HtmlHeading("Attempts") +
+                HtmlTable({"Attempt", "Master", "Host", "Diagnostics", "Containers now"}, rows)));
 }
 
 // ---- /ws/v1/cluster
@@ -266,6 +230,7 @@ void AddClusterPages(HttpServer* server, const ResourceManager* core) {
   server->Route("GET", "/cluster/app/{id}", [core](HttpRequest& request) {
     return ApplicationPage(*core, request.parameters["id"]);
   });
+  AddApplicationProxy(server, core);
   const auto json = [&](const char* path, auto make) {
     server->Route("GET", path, [core, make](HttpRequest& request) {
       return HttpResponse::Json(make(*core, request));

@@ -11,6 +11,7 @@
 namespace tusk::yarnlite {
 
 // "/", "/cluster", "/cluster/app/{id}" and /ws/v1/cluster/{info,metrics,apps,apps/{id},nodes}.
+// It also adds the proxy (application_proxy.h).
 void AddClusterPages(HttpServer* server, const ResourceManager* core);
 
 // The beans ClusterMetrics and QueueMetrics, with Hadoop's attribute names.

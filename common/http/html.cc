@@ -1,0 +1,137 @@
+#include "common/http/html.h"
+
+#include <cstdio>
+
+#include "common/base/check.h"
+
+namespace tusk {
+namespace {
+
+constexpr char kStyleSheet[] = R"(
+:root { color-scheme: light dark; --ink: #1b1f24; --soft: #5d6776; --rule: #d5dae0; --page: #fff;
+        --panel: #f3f5f8; --link: #1a5fb4; --good: #17752f; --bad: #c01c28; }
+@media (prefers-color-scheme: dark) {
+  :root { --ink: #e4e7eb; --soft: #98a2b0; --rule: #3a414b; --page: #15181c; --panel: #20252b;
+          --link: #78aeed; --good: #6fd08c; --bad: #ff7b72; }
+}
+body { font: 16px/1.5 system-ui, sans-serif; color: var(--ink); background: var(--page);
+       max-width: 1100px; margin: 2em auto; padding: 0 1em; overflow-wrap: break-word; }
+h1 { margin-bottom: 0.2em; font-size: 1.7em; }
+h2 { margin-top: 1.8em; font-size: 1.25em; border-bottom: 1px solid var(--rule); }
+h3 { margin-bottom: 0.3em; font-size: 1em; }
+a { color: var(--link); }
+pre { white-space: pre-wrap; }
+.subtitle { color: var(--soft); margin-top: 0.2em; }
+.good { color: var(--good); } .bad { color: var(--bad); }
+.finding { background: var(--panel); border-left: 4px solid var(--link); padding: 0.6em 1em; }
+.finding.skew { border-color: var(--bad); }
+.wide { overflow-x: auto; }
+table { border-collapse: collapse; font-variant-numeric: tabular-nums; font-size: 0.88em; }
+th, td { padding: 0.25em 1.4em 0.25em 0; text-align: left; vertical-align: top;
+         border-bottom: 1px solid var(--rule); }
+th { color: var(--soft); font-weight: 600; }
+.figures :is(th, td):not(:first-child) { text-align: right; white-space: nowrap; }
+svg:not([width]) { width: 100%; height: auto; }
+svg text { font-size: 12.5px; fill: var(--ink); }
+.grid { stroke: var(--rule); }
+.box { fill: var(--panel); stroke: var(--rule); }
+.edge { fill: none; stroke: var(--soft); stroke-width: 1.5; } .edge.bad { stroke: var(--bad); }
+)";
+
+// The policy makes the browser refuse scripts and whatever lies elsewhere.
+constexpr char kDocument[] = R"(<!DOCTYPE html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+{}<title>{}</title>
+<style>{}</style>
+</head>
+<body>
+<h1>{}</h1>
+{}</body>
+</html>
+)";
+
+Html RowOf(const char* cell_pattern, const std::vector<Html>& cells) {
+  Html row;
+  for (const Html& cell : cells) row += Markup(cell_pattern, {cell});
+  return Markup("<tr>{}</tr>\n", {row});
+}
+
+}  // namespace
+
+std::string EscapeHtml(std::string_view text) {
+  constexpr std::string_view kSpecial = "&<>\"'";
+  constexpr const char* kEntities[] = {"&amp;", "&lt;", "&gt;", "&quot;", "&#39;"};
+  std::string out;
+  for (const char c : text) {
+    if (const size_t at = kSpecial.find(c); at != std::string_view::npos) {
+      out += kEntities[at];
+    } else {
+      out += c;
+    }
+  }
+  return out;
+}
+
+Html::Html(double number) {
+  char text[32];
+  std::snprintf(text, sizeof(text), "%.1f", number);
+  markup_ = text;
+}
+
+Html Html::AlreadyEscaped(std::string markup) {
+  Html html;
+  html.markup_ = std::move(markup);
+  return html;
+}
+
+Html& Html::operator+=(const Html& more) {
+  markup_ += more.markup_;
+  return *this;
+}
+
+Html Markup(const char* pattern, std::initializer_list<Html> parts) {
+  std::string_view rest = pattern;
+  std::string out;
+  for (const Html& part : parts) {
+    const size_t place = rest.find("{}");
+    CHECK(place != std::string_view::npos) << "too many parts for " << pattern;
+    out.append(rest.substr(0, place)).append(part.markup());
+    rest.remove_prefix(place + 2);
+  }
+  return Html::AlreadyEscaped(std::move(out.append(rest)));
+}
+
+Html HtmlLink(const std::string& url, const Html& label) {
+  return Markup("<a href=\"{}\">{}</a>", {url, label});
+}
+
+Html HtmlHeading(const Html& text) {
+  return Markup("<h2>{}</h2>\n", {text});
+}
+
+Html HtmlParagraph(const Html& text) {
+  return Markup("<p>{}</p>\n", {text});
+}
+
+Html HtmlRow(const std::vector<Html>& cells) {
+  return RowOf("<td>{}</td>", cells);
+}
+
+Html HtmlTable(const std::vector<Html>& header, const Html& rows) {
+  return Markup("<div class=\"wide\"><table>\n{}{}</table></div>\n",
+                {header.empty() ? Html() : RowOf("<th>{}</th>", header), rows});
+}
+
+std::string HtmlPage(std::string_view title, const Html& body, int refresh_seconds) {
+  Html refresh;
+  if (refresh_seconds > 0) {
+    refresh = Markup("<meta http-equiv=\"refresh\" content=\"{}\">\n", {refresh_seconds});
+  }
+  return Markup(kDocument, {refresh, title, Markup(kStyleSheet), title, body}).markup();
+}
+
+}  // namespace tusk

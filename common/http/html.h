@@ -1,0 +1,56 @@
+// HTML for every page of Tusk: the one place that escapes text, and the one style sheet.
+//
+// A string that becomes Html is escaped on the way, so nobody can forget it. Tags come only from
+// the literal patterns of Markup:
+//   Markup("<p class=\"bad\">{} is gone</p>", {file_name})
+// A page holds its style sheet and runs no script, so it can be saved and opened anywhere.
+#pragma once
+
+#include <concepts>
+#include <initializer_list>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace tusk {
+
+// Returns `text` as it may stand between tags, or in an attribute's quotes.
+std::string EscapeHtml(std::string_view text);
+
+class Html {
+ public:
+  Html() = default;
+  // These are implicit, so that text and numbers can stand wherever Html can.
+  Html(std::string_view text) : markup_(EscapeHtml(text)) {}
+  Html(const std::string& text) : Html(std::string_view(text)) {}
+  Html(const char* text) : Html(std::string_view(text)) {}
+  Html(std::integral auto number) : markup_(std::to_string(number)) {}
+  Html(double number);  // It is written with one decimal.
+
+  // Takes markup whose maker has used EscapeHtml.
+  static Html AlreadyEscaped(std::string markup);
+
+  Html& operator+=(const Html& more);
+  friend Html operator+(Html first, const Html& second) { return std::move(first += second); }
+
+  bool empty() const { return markup_.empty(); }
+  const std::string& markup() const { return markup_; }
+
+ private:
+  std::string markup_;
+};
+
+// Puts `parts` in the places of the {} in `pattern`, which is a literal.
+Html Markup(const char* pattern, std::initializer_list<Html> parts = {});
+
+Html HtmlLink(const std::string& url, const Html& label);
+Html HtmlHeading(const Html& text);
+Html HtmlParagraph(const Html& text);
+Html HtmlRow(const std::vector<Html>& cells);
+// `rows` are made by HtmlRow. `header` may be empty.
+Html HtmlTable(const std::vector<Html>& header, const Html& rows);
+
+// Returns the whole document. The browser loads it again every `refresh_seconds`, unless that is 0.
+std::string HtmlPage(std::string_view title, const Html& body, int refresh_seconds = 0);
+
+}  // namespace tusk

@@ -1,0 +1,194 @@
+#include "yarnlite/resourcemanager/web/application_proxy.h"
+
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <map>
+
+#include "common/http/html.h"
+#include "common/http/http_client.h"
+#include "common/net/own_host.h"
+#include "yarnlite/resourcemanager/web/tracking_url.h"
+
+namespace tusk::yarnlite {
+namespace {
+
+using namespace std::chrono_literals;  // NOLINT
+
+constexpr int kRequestsPerApplication = HttpServer::kRelayThreads / 3;  // A browser opens six.
+constexpr size_t kMaxAnswerBytes = 16 << 20;
+constexpr const char* kRequestHeaders[] = {"Accept", "Accept-Encoding", "Accept-Language",
+                                           "User-Agent"};
+constexpr const char* kAnswerHeaders[] = {"Cache-Control",          "Content-Disposition",
+                                          "Content-Encoding",       "Content-Security-Policy",
+                                          "Last-Modified",          "Vary",
+                                          "X-Content-Type-Options", "X-Frame-Options"};
+
+// Only an address of this machine can be bound.
+bool IsThisMachine(const std::string& host) {
+  const auto addresses = ListenAddresses({host, 0});
+  const Fd probe(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  return addresses.ok() &&
+         ::bind(probe.get(), addresses->front().raw(), addresses->front().size()) == 0;
+}
+
+// Returns what follows /proxy/APPLICATION, with its query and still encoded.
+std::string RestOf(const HttpRequest& request, const std::string& application) {
+  const size_t at = request.target.find(application);
+  return at == std::string::npos ? "" : request.target.substr(at + application.size());
+}
+
+HttpResponse Notice(int status, const ApplicationReport& report, const Html& text,
+                    int refresh_seconds = 0) {
+  const Html link = HtmlLink("/cluster/app/" + report.id.ToString(), "Its state and attempts");
+  HttpResponse response = HttpResponse::Html(
+      HtmlPage(report.id.ToString(), HtmlParagraph(text) + HtmlParagraph(link), refresh_seconds));
+  response.status = status;
+  return response;
+}
+
+HttpResponse NoAnswer(const ApplicationReport& report, const TrackingUrl& url, const Status& why) {
+  if (!IsFinal(report.state)) {
+    const int status = why.code() == Code::kPermissionDenied ? 403 : 502;
+    return Notice(status, report,
+                  "The page at " + url.ToString() + " cannot be shown: " + why.message(), 5);
+  }
+  if (why.code() == Code::kPermissionDenied) return HttpResponse::Redirect(url.ToString(), 302);
+  return Notice(502, report,
+                Markup("This job has ended, and no history server answers at {}. Start one there "
+                       "with <code>mapred historyserver</code>, and the job's page appears here.",
+                       {url.server.ToString()}),
+                5);
+}
+
+class ApplicationProxy {
+ public:
+  explicit ApplicationProxy(const ResourceManager* core) : core_(core) {}
+
+  HttpResponse Handle(HttpRequest& request) {
+    const auto id = ApplicationId::Parse(request.parameters["id"]);
+    if (!id.ok()) return HttpResponse::Error(id.status());
+    const auto found = core_->Report({}, *id);
+    if (!found.ok()) return HttpResponse::Error(found.status());
+    const ApplicationReport& report = found->report;
+    if (!IsFinal(report.state) && report.state != ApplicationState::kRunning) {
+      return Notice(200, report, "This application has not begun yet. " + report.diagnostics, 2);
+    }
+    if (!HasOwnPage(report)) return HttpResponse::Redirect("/cluster/app/" + id->ToString(), 302);
+    return Lead(request, report);
+  }
+
+ private:
+  HttpResponse Lead(const HttpRequest& request, const ApplicationReport& report) {
+    const TrackingUrl url = *TrackingUrl::Parse(report.original_tracking_url);
+    // The pages of other history servers do not expect to stand behind a proxy.
+    if (url.https || (IsFinal(report.state) && report.type != "TUSK")) {
+      return HttpResponse::Redirect(url.ToString(), 302);
+    }
+    const std::string base = "/proxy/" + report.id.ToString();
+    const std::string rest = RestOf(request, report.id.ToString());
+    // Relative links need the slash.
+    if (!rest.starts_with('/')) return HttpResponse::Redirect(base + "/" + rest, 302);
+    if (request.path.find("/..") != std::string::npos) {
+      return HttpResponse::Text(400, "the proxy takes no path with /.. in it\n");
+    }
+    if (!Enter(report.id)) {
+      return Notice(503, report, "This application has not answered earlier requests yet.", 5);
+    }
+    StatusOr<HttpResponse> answer = Relay(request, url, base, rest);
+    Leave(report.id);
+    return answer.ok() ? *std::move(answer) : NoAnswer(report, url, answer.status());
+  }
+
+  StatusOr<HttpResponse> Relay(const HttpRequest& request, TrackingUrl url, const std::string& base,
+                               const std::string& rest) const {
+    // The name is looked up only once, so the address that was checked is the one that is used.
+    ASSIGN_OR_RETURN(url.server.host, AllowedAddress(url.server));
+    HttpClientRequest ask{.server = url.server, .target = url.path + rest};
+    for (const char* name : kRequestHeaders) {
+      if (request.headers.Has(name)) ask.headers.Add(name, std::string(request.headers.Get(name)));
+    }
+    HttpClient client({.connect_timeout = 5s,
+                       .timeout = 30s,
+                       .source_address = SourceFor(url.server.host),
+                       .max_body_bytes = kMaxAnswerBytes,
+                       .answer_timeout = 30s});
+    ASSIGN_OR_RETURN(HttpClientResponse got, client.Send(ask));
+    HttpResponse response = HttpResponse::Text(got.status, std::move(got.body));
+    response.content_type = got.headers.Get("Content-Type");
+    for (const char* name : kAnswerHeaders) {
+      if (got.headers.Has(name)) response.headers.Add(name, std::string(got.headers.Get(name)));
+    }
+    if (got.headers.Has("Location")) {
+      response.headers.Add("Location", url.BehindProxy(got.headers.Get("Location"), base));
+    }
+    return response;
+  }
+
+  StatusOr<std::string> AllowedAddress(const HostPort& server) const {
+    ASSIGN_OR_RETURN(const std::vector<SocketAddress> addresses, Resolve(server));
+    for (const SocketAddress& address : addresses) {
+      // The first question spares most requests the look at all nodes.
+      if (MayRelayTo(address, false) || MayRelayTo(address, ContainersRunHere()))
+        return address.host();
+    }
+    return PermissionDeniedError("the proxy leads only to addresses that the workers can reach");
+  }
+
+  bool ContainersRunHere() const {
+    return std::ranges::any_of(core_->Nodes(),
+                               [](const NodeReport& node) { return IsThisMachine(node.id.host); });
+  }
+
+  // Hadoop's AmIpFilter lets in only what comes from the ResourceManager's web address.
+  std::string SourceFor(const std::string& target) const {
+    const auto web = ParseHostPort(core_->options().web_address);
+    if (!web.ok()) return "";
+    const auto own = ListenAddresses(*web);
+    if (!own.ok()) return "";
+    const std::string source = own->front().host();
+    return source.starts_with("127.") && !IsThisMachine(target) ? "" : source;
+  }
+
+  bool Enter(const ApplicationId& id) EXCLUDES(mu_) {
+    MutexLock lock(mu_);
+    if (open_requests_[id] >= kRequestsPerApplication) return false;
+    ++open_requests_[id];
+    return true;
+  }
+
+  void Leave(const ApplicationId& id) EXCLUDES(mu_) {
+    MutexLock lock(mu_);
+    if (--open_requests_[id] == 0) open_requests_.erase(id);
+  }
+
+  const ResourceManager* const core_;
+
+  Mutex mu_;
+  std::map<ApplicationId, int> open_requests_ GUARDED_BY(mu_);
+};
+
+}  // namespace
+
+bool HasOwnPage(const ApplicationReport& report) {
+  const auto url = TrackingUrl::Parse(report.original_tracking_url);
+  if (!url.has_value()) return false;
+  // A history page has a path. A bare address is that of a master, and means nothing after its end.
+  return report.state == ApplicationState::kRunning ||
+         (report.state == ApplicationState::kFinished && !url->path.empty());
+}
+
+void AddApplicationProxy(HttpServer* server, const ResourceManager* core) {
+  const auto proxy = std::make_shared<ApplicationProxy>(core);
+  server->RouteRelay("GET", "/proxy/{id}/{rest*}",
+                     [proxy](HttpRequest& request) { return proxy->Handle(request); });
+  // AmIpFilter sends those here who came to a master directly.
+  server->Route("GET", "/proxy/redirect/{id}/{rest*}", [](HttpRequest& request) {
+    const auto id = ApplicationId::Parse(request.parameters["id"]);
+    if (!id.ok()) return HttpResponse::Error(id.status());
+    return HttpResponse::Redirect("/proxy/" + id->ToString() + RestOf(request, id->ToString()),
+                                  302);
+  });
+}
+
+}  // namespace tusk::yarnlite

@@ -1,0 +1,23 @@
+// /proxy/APPLICATION/...: an application's own page, reached through the ResourceManager.
+//
+// While the application runs, GET requests are passed on to the address that its master has
+// registered. The visitor chooses only the path below it. No cookie or credential is passed on and
+// no redirect is followed. After the end, the way leads to the history page that the master named.
+//
+// Threads: requests run on the server's relay threads; one application gets a third of them at most.
+// Life:    `core` outlives the server.
+// Fails:   with a page that says why: 403 for an address that tracking_url.h forbids, 502 for a
+//          master that does not answer, 503 for one that has too many requests open.
+#pragma once
+
+#include "common/http/http_server.h"
+#include "yarnlite/resourcemanager/resource_manager.h"
+
+namespace tusk::yarnlite {
+
+void AddApplicationProxy(HttpServer* server, const ResourceManager* core);
+
+// Returns false where the proxy would only lead back to the ResourceManager's own page.
+bool HasOwnPage(const ApplicationReport& report);
+
+}  // namespace tusk::yarnlite
