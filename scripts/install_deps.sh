@@ -18,6 +18,8 @@ packages=(
   libssl-dev libboost-dev libboost-filesystem-dev
   # text, logs, configuration
   libspdlog-dev libpugixml-dev nlohmann-json3-dev
+  # how Python functions travel
+  python3-cloudpickle
 )
 developing=(ccache mold git ca-certificates clang-format-19 libgtest-dev libgmock-dev procps python3-venv zsh)
 deep=(clang-19 libclang-rt-19-dev llvm-19 debootstrap)

@@ -56,6 +56,11 @@ StatusOr<ContainerEnvironment> SubmitUnmanaged(const SessionFolder& session) {
   for (const auto& file : fs::directory_iterator(session.path + "/shipped", error)) {
     submission.files[file.path().filename()] = file.path();
   }
+  for (const auto& name : fs::directory_iterator(session.path + "/archives", error)) {
+    for (const auto& file : fs::directory_iterator(name, error)) {
+      submission.archives[name.path().filename()] = file.path();
+    }
+  }
   ASSIGN_OR_RETURN(const auto client, JobClient::Create(session.configuration));
   ProgramLaunch launch;
   ASSIGN_OR_RETURN(const yarnlite::ApplicationId id, client->Submit(submission, &launch));

@@ -3,6 +3,7 @@
 //
 //   settings    "key=value" and a zero byte each; they go before the site's configuration
 //   shipped/    files that every runner on a cluster finds in its working directory
+//   archives/   NAME/FILE each: the runners find FILE unpacked under NAME
 //   syslog      the driver's log
 //
 // Life: the driver removes the folder when it ends.

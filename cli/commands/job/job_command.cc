@@ -1,14 +1,17 @@
 #include "cli/commands/job/job_command.h"
 
 #include <cstdio>
+#include <sstream>
 
+#include "cli/commands/job/shipped_files.h"
 #include "cli/commands/job/submit.h"
 
 namespace tusk::cli {
 namespace {
 
 constexpr const char* kUsage =
-    "usage: %s [--mode disk|memory] [--name NAME] [-D key=value]... PROGRAM [ARGUMENTS]...\n"
+    "usage: %s [--mode disk|memory] [--name NAME] [-D key=value]... [-files A,B#NAME]\n"
+"         [-archives A,B#NAME] PROGRAM [ARGUMENTS]...\n"
     "  PROGRAM is the path of a program linked to libtusk, or a built-in one:\n"
     "  wordcount, teragen, terasort, teravalidate, lrgen, lr-mapreduce, lr-rdd\n";
 
@@ -40,6 +43,9 @@ int Usage(const Invocation& invocation, const std::string& complaint) {
 
 void AddJobCommands(CommandTable* table) {
   table->Add({"job run", "runs a program on the cluster", &RunJobRun, /*generic_options=*/false});
+  table->Add({"submit", "runs a Python program, as spark-submit does", &RunPythonCommand, /*generic_options=*/false});
+  table->Add({"pyspark", "a Python prompt with a SparkContext", &RunPythonCommand, /*generic_options=*/false});
+  table->Add({"kernel", "installs a Jupyter kernel for PySpark notebooks", &RunPythonCommand, /*generic_options=*/false});
   table->Add({"mapred job", "lists, shows and ends jobs", &RunMapredJob});
   table->Add({"mapred streaming", "runs any programs as mapper and reducer", &RunMapredStreaming,
               /*generic_options=*/false});
@@ -52,6 +58,7 @@ void AddJobCommands(CommandTable* table) {
 int RunJobRun(Invocation& invocation) {
   mapreduce::JobSubmission submission;
   std::vector<std::string>& args = invocation.args;
+  ShippedFiles shipped(&invocation.conf, invocation.program);
   for (;;) {
     if (const Status status = TakeGenericOptions(&args, &invocation.conf); !status.ok()) {
       return Usage(invocation, status.message());
@@ -67,11 +74,21 @@ int RunJobRun(Invocation& invocation) {
       std::fprintf(stderr, "%s: --client is not supported yet\n", invocation.program.c_str());
       return kExitError;
     }
-    if (option != "--mode" && option != "--name") {
+    const bool archives = option == "-archives" || option == "--archives";
+    const bool ships = archives || option == "-files" || option == "--files";
+    if (!ships && option != "--mode" && option != "--name") {
       return Usage(invocation, "unknown option " + option);
     }
     if (args.size() < 2) return Usage(invocation, option + " needs a value");
-    if (option == "--mode") {
+    if (ships) {
+      std::istringstream files(args[1]);
+      for (std::string file; std::getline(files, file, ',');) {
+        if (const Status added = shipped.Add(file, archives, &submission); !added.ok()) {
+          std::fprintf(stderr, "%s: %s\n", invocation.program.c_str(), added.message().c_str());
+          return kExitError;
+        }
+      }
+    } else if (option == "--mode") {
       if (args[1] != "disk" && args[1] != "memory") {
         return Usage(invocation, "--mode is disk or memory, not " + args[1]);
       }

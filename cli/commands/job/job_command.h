@@ -8,6 +8,7 @@ namespace tusk::cli {
 void AddJobCommands(CommandTable* table);
 
 // The commands themselves.
+int RunPythonCommand(Invocation& invocation);
 int RunJobRun(Invocation& invocation);
 int RunMapredJob(Invocation& invocation);
 int RunMapredStreaming(Invocation& invocation);

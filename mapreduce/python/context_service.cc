@@ -1,0 +1,207 @@
+#include "mapreduce/python/context_service.h"
+
+#include "common/concurrent/start_thread.h"
+#include "mapreduce/formats/damaged_text.h"
+#include "mapreduce/formats/file_input.h"
+#include "mapreduce/formats/file_systems.h"
+#include "mapreduce/python/python_operator.h"
+
+namespace tusk::mapreduce::python {
+namespace {
+
+// Python holds the same bytes already, so this only guards against a length that is none.
+constexpr int64_t kMaxRequestBytes = int64_t{1} << 38;
+constexpr int64_t kMaxFileBytes = 1000 << 20;
+
+void AddStage(StageId id, const std::string& name, std::initializer_list<int> counts, Fields* out) {
+  out->insert(out->end(), {std::to_string(id.value()), name});
+  for (const int count : counts) out->push_back(std::to_string(count));
+}
+
+}  // namespace
+
+int ContextService::Serve() {
+  for (;;) {
+    auto request = channel_.Receive(kMaxRequestBytes);
+    if (!request.ok()) break;
+    const std::string call = request->Text();
+    const std::string verb = request->Text();
+    if (verb != "run") {
+      Reply(call, Answer(verb, *request));
+    } else if (const Status started = StartJob(call, *request); !started.ok()) {
+      Reply(call, started);
+    }
+  }
+  channel_.socket().Shutdown();
+  for (auto& [call, job] : jobs_) job.cancelled = true;
+  for (auto& [call, job] : jobs_) job.thread.join();
+  return exit_code_;
+}
+
+StatusOr<Fields> ContextService::Answer(const std::string& verb, Message& request) {
+  if (verb == "hello") {
+    return Fields{engine_->application_id(), std::to_string(engine_->default_parallelism()), JobModeName(engine_->mode()), engine_->file_system()->user(),
+                  engine_->Option(input_option::kRecordDelimiter).value_or("")};
+  }
+  if (verb == "page") return Fields{engine_->page_url()};
+  if (verb == "splits") return Splits(request);
+  if (verb == "read") return ReadFile(request);
+  if (verb == "node") return AddNode(request);
+  if (verb == "broadcast") return Fields{std::to_string(engine_->AddBroadcast(request.Text()).value())};
+  if (verb == "drop-broadcast") {
+    engine_->DropBroadcast(BroadcastId(request.Int()));
+  } else if (verb == "drop-shuffle") {
+    engine_->DropShuffle(ShuffleId(request.Int()));
+  } else if (verb == "goodbye") {
+    exit_code_ = request.Int();
+  } else if (verb == "release") {
+    held_.erase(LineageId(request.Int()));
+  } else if (verb == "storage") {
+    const LineageId node(request.Int());
+    engine_->SetStorage(node, {.memory = request.Int() != 0, .disk = request.Int() != 0});
+  } else if (verb == "cancel") {
+    if (const auto job = jobs_.find(request.Text()); job != jobs_.end()) job->second.cancelled = true;
+  } else {
+    return UnimplementedError("the engine does not know '" + verb + "': the Python package is of another version");
+  }
+  RETURN_IF_ERROR(request.status());
+  return Fields();
+}
+
+StatusOr<Fields> ContextService::Splits(Message& request) {
+  const Fields paths = request.Texts();
+  const JobOptions options = request.Options().Over([this](std::string_view key) { return engine_->Option(key); });
+  const int64_t record_bytes = request.Number();
+  const int at_least = request.Int();
+  if (paths.empty() || record_bytes < 1) return InvalidArgumentError("No input paths specified");
+  ASSIGN_OR_RETURN(FileSystem* const fs, FileSystemOf(*engine_->file_system(), paths.front()));
+  ASSIGN_OR_RETURN(const auto inputs, SplitFiles(*fs, options, paths, record_bytes, at_least));
+  const bool local = fs->protocol() == nullptr;
+  Fields answer;
+  for (const PartitionInput& input : inputs) {
+    ASSIGN_OR_RETURN(FileSplit split, FileSplit::Decode(input.bytes));
+    const std::string uri = (local ? "file:" : fs->uri()) + split.path;
+    if (fs != engine_->file_system().get()) split.path = uri;
+    std::string hosts;
+    for (const std::string& host : input.hosts) hosts += host + " ";
+    answer.insert(answer.end(), {split.Encoded(), uri, local ? "" : hosts, std::to_string(input.length)});
+  }
+  return answer;
+}
+
+StatusOr<Fields> ContextService::ReadFile(Message& request) {
+  const std::string path = request.Text();
+  ASSIGN_OR_RETURN(FileSystem* const fs, FileSystemOf(*engine_->file_system(), path));
+  Fields answer(1);
+  ASSIGN_OR_RETURN(answer.front(), fs->ReadFile(path, kMaxFileBytes));
+  return answer;
+}
+
+Dependency ContextService::ReadDependency(Message& request, int partitions) {
+  const LineageId parent(request.Int());
+  const std::string kind = request.Text();
+  if (kind == "shuffle") {
+    return ShuffleDependency{.id = engine_->NewShuffle(), .parent = parent, .partitions = partitions, .writer = PythonOp(request.Text())};
+  }
+  NarrowDependency narrow{.parent = parent, .partitioned_alike = kind == "alike"};
+  if (kind == "range") {
+    narrow.mapping = NarrowDependency::Mapping::kRange;
+    narrow.child_begin = request.Int();
+    narrow.count = request.Int();
+  } else if (kind == "groups") {
+    narrow.mapping = NarrowDependency::Mapping::kGroups;
+    narrow.groups.resize(request.Count());
+    for (std::vector<int>& group : narrow.groups) group = request.Ints();
+  }
+  return narrow;
+}
+
+StatusOr<Fields> ContextService::AddNode(Message& request) {
+  LineageNode node;
+  node.name = request.Text();
+  node.where = request.Text();
+  node.op = PythonOp(request.Text());
+  node.partitions = request.Int();
+  node.partitioner = request.Text();
+  node.barrier = request.Int() != 0;
+  Fields ids(1);  // The node's, then those of its shuffles.
+  node.parents.resize(request.Count());
+  for (Dependency& dependency : node.parents) {
+    dependency = ReadDependency(request, node.partitions);
+    if (const auto* shuffle = std::get_if<ShuffleDependency>(&dependency)) {
+      ids.push_back(std::to_string(shuffle->id.value()));
+    }
+  }
+  node.inputs.resize(request.Count());
+  for (PartitionInput& input : node.inputs) input = {request.Text(), request.Texts(), request.Number()};
+  RETURN_IF_ERROR(request.status());
+  ASSIGN_OR_RETURN(const LineageId id, engine_->AddNode(std::move(node)));
+  held_[id] = engine_->Hold(id);
+  ids.front() = std::to_string(id.value());
+  return ids;
+}
+
+Status ContextService::StartJob(const std::string& call, Message& message) {
+  for (auto it = jobs_.begin(); it != jobs_.end();) {
+    if (it->second.over) it->second.thread.join();
+    it = it->second.thread.joinable() ? std::next(it) : jobs_.erase(it);
+  }
+  JobRequest request;
+  request.name = message.Text();
+  request.node = LineageId(message.Int());
+  request.sink = PythonOp(message.Text());
+  request.partitions = message.Ints();
+  request.properties = message.Text();
+  if (std::string output = message.Text(); !output.empty()) {
+    request.output = {.directory = std::move(output), .any_file_system = true};
+  }
+  RETURN_IF_ERROR(message.status());
+  if (jobs_.contains(call)) return InvalidArgumentError("call " + call + " is under way");
+  Job* const job = &jobs_[call];
+  request.watch = [this, call, job](const std::vector<StageStatus>& stages) {
+    Fields fields;
+    for (const StageStatus& stage : stages) {
+      AddStage(stage.id, stage.name, {stage.tasks, stage.running, stage.done, stage.failed_attempts}, &fields);
+    }
+    Tell(call, "stages", std::move(fields));
+    return job->cancelled ? CancelledError("the job was cancelled") : Status::Ok();
+  };
+  // The job holds its node itself, because an interrupted Python lets go of it at once.
+  auto thread = TryStartThread("job", [this, call, job, request, held = engine_->Hold(request.node)] {
+    Reply(call, RunJob(call, request));
+    job->over = true;
+  });
+  if (!thread.ok()) jobs_.erase(call);
+  ASSIGN_OR_RETURN(job->thread, std::move(thread));
+  return Status::Ok();
+}
+
+StatusOr<Fields> ContextService::RunJob(const std::string& call, const JobRequest& request) {
+  ASSIGN_OR_RETURN(JobResult result, engine_->Run(request));
+  Fields stages;
+  for (const StageReport& stage : result.stages) {
+    AddStage(stage.id, stage.name, {stage.tasks, 0, stage.tasks, stage.failed_attempts}, &stages);
+  }
+  Tell(call, "stages", std::move(stages));
+  Fields figures{DamagedTextWarning(result.counters)};
+  for (const std::string_view name : {counter::kShuffleBytesWritten, counter::kSpilledBytes, counter::kCacheSpilledBytes, counter::kCacheHits, counter::kCacheMisses}) {
+    figures.push_back(std::to_string(result.counters.Get(counter::kTuskGroup, name)));
+  }
+  Tell(call, "figures", std::move(figures));
+  std::ranges::move(result.map_results, std::back_inserter(result.results));
+  return std::move(result.results);
+}
+
+void ContextService::Reply(const std::string& call, StatusOr<Fields> answer) {
+  if (answer.ok()) return Tell(call, "ok", std::move(answer).value());
+  Tell(call, "error", {answer.status().message()});
+}
+
+void ContextService::Tell(const std::string& call, const char* kind, Fields fields) {
+  if (call.empty()) return;  // Nobody waits for the answer.
+  fields.insert(fields.begin(), {call, kind});
+  MutexLock lock(sending_);
+  IgnoreError(channel_.Send(fields), "Serve notices that Python has gone");
+}
+
+}  // namespace tusk::mapreduce::python

@@ -1,0 +1,31 @@
+#include "mapreduce/python/python_program.h"
+
+#include <unistd.h>
+
+#include <cstdio>
+
+#include "mapreduce/python/context_service.h"
+#include "mapreduce/python/settings.h"
+#include "mapreduce/python/workers.h"
+
+namespace tusk::mapreduce::python {
+namespace {
+
+StatusOr<int> RunInContainer(Engine* engine, std::vector<std::string> arguments) {
+  ASSIGN_OR_RETURN(auto ends, Socket::Pair());
+  ASSIGN_OR_RETURN(const auto python, SpawnPython(engine->Option(kInterpreterKey).value_or(""), {.argv = std::move(arguments), .pass_fds = {ends.second.fd()}}));
+  ends.second = {};
+  ContextService(engine, std::move(ends.first)).Serve();
+  return python->Wait().ShellCode();
+}
+
+}  // namespace
+
+int ServeProgram(Engine* engine, std::vector<std::string> arguments) {
+  if (arguments.empty()) return ContextService(engine, Socket(Fd(::dup(STDIN_FILENO)), "Python")).Serve();
+  const StatusOr<int> code = RunInContainer(engine, std::move(arguments));
+  if (!code.ok()) std::fprintf(stderr, "driver: %s\n", code.status().message().c_str());
+  return code.ok() ? *code : 1;
+}
+
+}  // namespace tusk::mapreduce::python
