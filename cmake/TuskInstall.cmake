@@ -13,6 +13,7 @@ endfunction()
 tusk_finds_libraries("$ORIGIN/../lib/bundled" tusk ${daemons})
 tusk_finds_libraries("$ORIGIN/bundled;$ORIGIN" libtusk tusk_runner)
 tusk_finds_libraries("$ORIGIN/../../lib" ${built_in_jobs})
+tusk_finds_libraries("$ORIGIN/../lib" tusk-python)
 # An RPATH, unlike a RUNPATH, also serves the libraries' own needs, so these are bundled unchanged.
 foreach(target tusk ${daemons} libtusk tusk_runner)
   target_link_options(${target} PRIVATE LINKER:--disable-new-dtags)
@@ -25,6 +26,13 @@ install(TARGETS ${built_in_jobs} DESTINATION ${home}/bin/examples)
 install(TARGETS libtusk EXPORT TuskTargets DESTINATION ${home}/lib
         INCLUDES DESTINATION include include/tusk/detail)
 install(TARGETS tusk_runner DESTINATION ${home}/lib)
+
+# Python: the package, its native half, and cloudpickle for interpreters that have none.
+install(TARGETS tusk-python DESTINATION ${home}/bin)
+install(DIRECTORY python/tusk DESTINATION ${home}/python PATTERN __pycache__ EXCLUDE)
+if(CLOUDPICKLE_DIR)
+  install(DIRECTORY ${CLOUDPICKLE_DIR} DESTINATION ${home}/python/bundled PATTERN __pycache__ EXCLUDE)
+endif()
 
 # A wheel cannot hold links, so it has a copy of this program in the place of each link in bin/.
 tusk_program(tusk-front SRCS packaging/front_main.cc)

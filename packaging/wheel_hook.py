@@ -30,6 +30,8 @@ class WheelHook(BuildHookInterface):
         # Each file is named, because hatchling would filter a folder by the project's patterns.
         files = [path for path in prefix.rglob("*") if path.is_file()]
         build_data["shared_data"] = {str(path): str(path.relative_to(prefix)) for path in files}
+        # `tusk submit` serves any interpreter from lib/tusk/python. This copy is for `import tusk`.
+        build_data["force_include"] = {str(staged_tree.ROOT / "python/tusk"): "tusk"}
         build_data["pure_python"] = False
         # By this tag an installer refuses the wheel on an older system or another processor.
         glibc_minor = staged_tree.oldest_system(prefix).glibc_minor

@@ -48,7 +48,7 @@ mapfile -t python < <(newer '*.py' '^#!.*python')
 mapfile -t shell < <(newer '*.sh' '^#!.*sh$')
 mapfile -t sources < <(printf '%s\n' "${python[@]}" | grep -vE '^$|^tests/' || true)
 lint ruff check --quiet --line-length 120 -- "${python[@]}"
-export MYPYPATH=bench
+export MYPYPATH=bench:python
 lint mypy --explicit-package-bases --disallow-untyped-defs --ignore-missing-imports --follow-imports=silent --no-error-summary \
   --cache-dir "$tools/mypy" -- "${sources[@]}"
 # What tests/lib sets and reads is not seen from a single file.

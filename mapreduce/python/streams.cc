@@ -1,6 +1,7 @@
 #include "mapreduce/python/streams.h"
 
 #include "mapreduce/formats/fixed_length.h"
+#include "mapreduce/formats/sequence_file.h"
 #include "mapreduce/formats/text.h"
 
 namespace tusk::mapreduce::python {
@@ -64,6 +65,31 @@ class FileRecords final : public Stream {
   bool more_ = true;
 };
 
+class SequencePairs final : public Stream {
+ public:
+  explicit SequencePairs(TaskContext* task) : task_(task) {}
+
+  Status Open(const JobOptions& /*options*/, const std::string& split) { return reader_.Open(*task_, split); }
+
+  StatusOr<Fields> Next() override {
+    if (!more_) return Fields();
+    Fields fields{reader_.key_class(), reader_.value_class()};
+    std::string_view key;
+    std::string_view value;
+    for (size_t bytes = 0; more_ && bytes < kPieceBytes; bytes += key.size() + value.size() + 8) {
+      ASSIGN_OR_RETURN(more_, reader_.Next(&key, &value));
+      if (more_) fields.insert(fields.end(), {std::string(key), std::string(value)});
+    }
+    if (!more_) reader_.Close(*task_);
+    return fields;
+  }
+
+ private:
+  TaskContext* const task_;
+  SequenceFileReader reader_;
+  bool more_ = true;
+};
+
 class FileBytes final : public Stream {
  public:
   FileBytes(TaskContext* task, bool as_stored) : task_(task), as_stored_(as_stored) {}
@@ -111,6 +137,7 @@ StatusOr<std::unique_ptr<Stream>> FileStream(TaskContext& task, const std::strin
     return open(std::make_unique<FileRecords<TextInput>>(&task, format == "lines"));
   }
   if (format == "fixed") return open(std::make_unique<FileRecords<FixedLengthInput>>(&task, false));
+  if (format == "sequence") return open(std::make_unique<SequencePairs>(&task));
   if (format == "content" || format == "bytes") {
     return open(std::make_unique<FileBytes>(&task, format == "bytes"));
   }

@@ -27,6 +27,7 @@ std::unique_ptr<Stream> ShuffleStream(std::unique_ptr<ShuffleSource> source);
 //   lines      one field: lines, each with a line feed behind it
 //   text       offset and record in turn, for records that may hold line feeds
 //   fixed      offset and record in turn
+//   sequence   the Java classes of keys and values, then key and value in turn
 //   content    one field: bytes of the whole file, decompressed where its name says so
 //   bytes      one field: bytes of the whole file as they are stored
 StatusOr<std::unique_ptr<Stream>> FileStream(TaskContext& task, const std::string& format, const std::string& split, const JobOptions& options);

@@ -111,11 +111,24 @@ StatusOr<Fields> TaskService::Emit(Message& request) {
 
 StatusOr<Fields> TaskService::Create(Message& request) {
   const std::string name = request.Text();
-  RETURN_IF_ERROR(file_.emplace().Open(*task_, name, request.Options()));
+  const JobOptions options = request.Options();
+  if (request.AtEnd()) {
+  RETURN_IF_ERROR(file_.emplace().Open(*task_, name, options));
+  } else {
+    const std::string key_class = request.Text();
+    RETURN_IF_ERROR(sequence_.emplace().Open(*task_, options, name, key_class, request.Text()));
+  }
   return Fields();
 }
 
 StatusOr<Fields> TaskService::Write(Message& request) {
+  if (sequence_.has_value()) {
+    while (!request.AtEnd()) {
+      const std::string key = request.Text();
+      RETURN_IF_ERROR(sequence_->Write(key, request.Text()));
+    }
+    return Fields();
+  }
   if (!file_.has_value()) return Unknown("file");
   file_->buffer()->append(request.Text());
   RETURN_IF_ERROR(file_->Flushed());
@@ -176,6 +189,10 @@ Status TaskService::Finish(Message& done) {
   if (file_.has_value()) {
     RETURN_IF_ERROR(file_->Close());
     counters.Add(counter::kFileSystemGroup, counter::kHdfsBytesWritten, file_->bytes());
+  }
+  if (sequence_.has_value()) {
+    RETURN_IF_ERROR(sequence_->Close());
+    counters.Add(counter::kFileSystemGroup, counter::kHdfsBytesWritten, sequence_->bytes());
   }
   task_->SetResult(std::move(result_));
   return Status::Ok();

@@ -12,6 +12,7 @@
 #include <string>
 
 #include "mapreduce/formats/output_file.h"
+#include "mapreduce/formats/sequence_file.h"
 #include "mapreduce/python/cached_batches.h"
 #include "mapreduce/python/streams.h"
 
@@ -52,6 +53,7 @@ class TaskService {
   std::map<int64_t, CacheWriter> cache_writers_;
   std::unique_ptr<ShuffleSink> shuffle_;
   std::optional<OutputFile> file_;
+  std::optional<SequenceFileWriter> sequence_;
   std::string result_;
   MemoryShare result_share_;
 };

@@ -1,0 +1,16 @@
+"""The entry of `tusk submit`, `tusk pyspark` and `tusk kernel`, which run this file with the user's interpreter."""
+
+import os
+import sys
+
+if sys.version_info < (3, 9):
+    sys.exit("tusk: %s is older than Python 3.9: name a newer one in PYSPARK_PYTHON" % sys.executable)
+
+package = os.path.dirname(os.path.abspath(__file__))
+# Python has put this file's folder first, where modules such as `conf` would hide the user's own.
+sys.path[:] = [entry for entry in sys.path if os.path.realpath(entry) != os.path.realpath(package)]
+sys.path.insert(0, os.path.dirname(package))
+
+from tusk._commands.main import main  # noqa: E402
+
+main(sys.argv[1:])

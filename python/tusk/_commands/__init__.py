@@ -1,0 +1,1 @@
+"""The commands `tusk submit`, `tusk pyspark` and `tusk kernel`."""

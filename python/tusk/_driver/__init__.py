@@ -1,0 +1,1 @@
+"""What a SparkContext needs in the user's process to have the native driver work for it."""

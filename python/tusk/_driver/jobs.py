@@ -1,0 +1,130 @@
+"""Runs jobs: shows their progress, cancels them, and unpacks what their tasks return."""
+
+from __future__ import annotations
+
+import io
+import itertools
+import pickle
+import sys
+import time
+from collections import deque
+from collections.abc import Callable
+from typing import Any
+
+from tusk._driver.lineage import Node, call_site
+from tusk._pickling import dumps
+from tusk._worker.task import JobSettings
+from tusk.accumulators import add_updates
+from tusk.errors import SparkException
+from tusk.status import SparkStageInfo
+
+GROUP, TAGS, DESCRIPTION = "spark.jobGroup.id", "spark.job.tags", "spark.job.description"
+QUIET_SECONDS = 0.5  # A shorter job shows no progress.
+BAR_WIDTH = 40
+
+
+class Job:
+    def __init__(self, number: int, properties: dict[str, str], show_progress: bool) -> None:
+        self.number = number
+        self.name = properties.get(DESCRIPTION) or str(call_site())
+        self.group = properties.get(GROUP)
+        self.tags = properties.get(TAGS, "").split(",")
+        self.status = "RUNNING"
+        self.stages: list[SparkStageInfo] = []
+        self.cancelled = ""  # Another thread puts the reason here.
+        self.warning = ""
+        self._figures: list[int] = []
+        self._began = time.monotonic()
+        self._show_progress = show_progress
+        self._line = ""
+
+    def hear(self, kind: bytes, fields: list[bytes]) -> None:
+        if kind == b"figures":
+            self.warning, self._figures = fields[0].decode(errors="replace"), [int(field) for field in fields[1:]]
+            return
+        rows = (fields[at : at + 6] for at in range(0, len(fields), 6))
+        self.stages = [SparkStageInfo(int(row[0]), 0, row[1].decode(), *map(int, row[2:])) for row in rows]
+        unfinished = [stage for stage in self.stages if stage.numCompletedTasks < stage.numTasks]
+        if self.cancelled and unfinished:
+            raise SparkException(f"Job {self.number} cancelled {self.cancelled}")
+        if self._show_progress and unfinished and time.monotonic() - self._began > QUIET_SECONDS:
+            self.show(_bar(max(unfinished, key=lambda stage: stage.numActiveTasks)))
+
+    def show(self, line: str) -> None:
+        if line != self._line:
+            print(f"\r{line:{len(self._line)}}", end="" if line else "\r", file=sys.stderr, flush=True)
+            self._line = line
+
+    def summary(self, mode: str) -> str:
+        shuffled, spilled, cached, hits, misses = self._figures
+        return (
+            f"Job {self.number}, {self.name}, took {time.monotonic() - self._began:.2f} s: "
+            f"{shuffled / 1e6:.1f} MB shuffled through {mode}, {spilled / 1e6:.1f} MB spilled, "
+            f"{cached / 1e6:.1f} MB cached on disk; {hits} of {hits + misses} cached partitions were there"
+        )
+
+
+def _bar(stage: SparkStageInfo) -> str:
+    bar = "=" * (BAR_WIDTH * stage.numCompletedTasks // stage.numTasks) + ">"
+    counts = f"({stage.numCompletedTasks} + {stage.numActiveTasks}) / {stage.numTasks}"
+    return f"[Stage {stage.stageId}, {stage.name}: {bar:{BAR_WIDTH}} {counts}]"
+
+
+class Jobs:
+    """Any number of threads may run jobs at a time."""
+
+    def __init__(self, mode: str, show_progress: bool) -> None:
+        self.tell_warnings, self.tell_summaries = True, False
+        self._mode, self._show_progress = mode, show_progress
+        self._numbers = itertools.count()
+        self._running: dict[int, Job] = {}
+        self._ended: deque[Job] = deque(maxlen=1000)
+        self._warned = {""}
+
+    def running(self) -> list[Job]:
+        return list(self._running.values())
+
+    def known(self) -> list[Job]:
+        return sorted({*self.running(), *self._ended.copy()}, key=lambda job: -job.number)
+
+    def cancel(self, which: Callable[[Job], bool], reason: str) -> None:
+        for job in filter(which, self.running()):
+            job.cancelled = reason
+
+    def run(self, node: Node, sink: Callable, partitions: list[int], settings: JobSettings, output: str) -> list[Any]:
+        """Returns the records of the partitions, in their order. No partitions means all."""
+        job = Job(next(self._numbers), settings.properties, self._show_progress)
+        self._running[job.number] = job
+        status = "FAILED"
+        try:
+            results = node.link.call(
+                "run", job.name, node.id, dumps(sink), partitions, pickle.dumps(settings), output, news=job.hear
+            )
+            status = "SUCCEEDED"
+        finally:
+            job.status = status
+            self._ended.append(job)
+            del self._running[job.number]
+            job.show("")
+        if self.tell_warnings and job.warning not in self._warned:
+            self._warned.add(job.warning)
+            print(f"warning: {job.warning}", file=sys.stderr)
+        if self.tell_summaries:
+            print(job.summary(self._mode), file=sys.stderr)
+        return _unpack(results)
+
+
+def _unpack(results: list[bytes]) -> list[Any]:
+    """A task's result is a row of pickles: lists of records, and at last perhaps a dict for the accumulators."""
+    records = []
+    results.reverse()
+    while results:
+        size = len(results[-1])
+        source = io.BytesIO(results.pop())
+        while source.tell() < size:
+            part = pickle.load(source)
+            if isinstance(part, dict):
+                add_updates(part)
+            else:
+                records += part
+    return records

@@ -1,0 +1,125 @@
+"""Python's handles on the nodes of the engine's lineage."""
+
+from __future__ import annotations
+
+import sys
+import weakref
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from typing import Any, NamedTuple
+
+from tusk._driver.link import Link
+from tusk._installation import PACKAGE
+from tusk._pickling import dumps_for_tasks
+from tusk._worker.steps import Site
+from tusk._worker.task import Part
+from tusk.errors import SparkException
+from tusk.storagelevel import LEVELS
+
+MAX_PARTITIONS = 1_000_000
+
+
+def call_site() -> Site:
+    """Returns the innermost place in the program from which it has called into this package."""
+    frame, method = sys._getframe(), ""
+    while frame.f_back is not None and frame.f_code.co_filename.startswith(PACKAGE + "/"):
+        frame, method = frame.f_back, frame.f_code.co_name
+    return Site(method, frame.f_code.co_filename, frame.f_lineno)
+
+
+def checked_partitions(count: int) -> int:
+    if not 1 <= count <= MAX_PARTITIONS:
+        raise ValueError(f"Number of partitions ({count}) must be positive, and at most {MAX_PARTITIONS:,}.")
+    return int(count)
+
+
+class Partitioner(NamedTuple):
+    """RDDs with equal partitioners hold equal keys in equal partitions."""
+
+    numPartitions: int
+    partitionFunc: Callable
+
+    def __call__(self, k: Any) -> int:
+        return self.partitionFunc(k) % self.numPartitions
+
+    def identity(self) -> str:
+        """Returns the function's name in the engine, which is the same for functions that are equal."""
+        function = self.partitionFunc
+        return f"python-{hash(function) if isinstance(function, Hashable) else type(function).__name__}"
+
+
+class Dependency(NamedTuple):
+    parent: Node
+    # "same": partition i needs the parent's partition i. "alike": the same, in the place of a shuffle.
+    # "range": `detail` is the first partition that is the parent's, and their number.
+    # "groups": `detail` lists the parent's partitions for each. "shuffle": `detail` is the map stage's sink.
+    kind: str = "same"
+    detail: Any = ()
+
+
+class Split(NamedTuple):
+    data: bytes
+    hosts: list[bytes]
+    length: int
+
+
+class Node:
+    """When the last reference goes, the engine frees the node's cached partitions and shuffles."""
+
+    link: Link
+
+    def __init__(
+        self,
+        link: Link,
+        kind: str,
+        site: Site,
+        compute: Callable[[Part], Iterable[Any]],
+        partitions: int,
+        dependencies: Sequence[Dependency] = (),
+        splits: Sequence[Split] = (),
+        partitioner: Partitioner | None = None,
+        barrier: bool = False,
+    ) -> None:
+        if any(dependency.parent.link is not link for dependency in dependencies):
+            raise SparkException(f"{site} mixes RDDs of two SparkContexts: make them again with the one that runs")
+        self.link, self.kind, self.site, self.partitions = link, kind, site, partitions
+        self.parents = [(dependency.parent, dependency.kind == "shuffle") for dependency in dependencies]
+        self.name: str | None = None
+        self.level = LEVELS["NONE"]
+        self._needed: list[Any] = []
+        parents = [
+            (parent.id, how, self._pickle(detail) if how == "shuffle" else detail)
+            for parent, how, detail in dependencies
+        ]
+        identity = partitioner.identity() if partitioner else ""
+        ids = link.call(
+            "node", site.method, site.place, self._pickle(compute), partitions, identity, barrier, parents, list(splits)
+        )
+        self.id: int = int(ids[0])
+        self.shuffles = ids[1:]
+        weakref.finalize(self, link.tell, "release", self.id).atexit = False
+
+    def _pickle(self, function: Callable) -> bytes:
+        return dumps_for_tasks(function, f"{self.site} or a step before it", self._needed)
+
+    def __str__(self) -> str:
+        return f"{self.name or ''} {self.kind}[{self.id}] at {self.site}".lstrip()
+
+    def ancestry(self) -> Iterator[tuple[Node, int, bool]]:
+        """Gives this node and each behind it once: with the shuffles on the way there, and whether one follows it."""
+        seen = set()
+        left = [(self, 0, False)]
+        while left:
+            node, depth, _ = entry = left.pop()
+            if node.id not in seen:
+                seen.add(node.id)
+                yield entry
+                left += [(parent, depth + shuffled, shuffled) for parent, shuffled in reversed(node.parents)]
+
+    def describe(self) -> str:
+        lines = []
+        for node, depth, shuffled in self.ancestry():
+            margin = "   " * depth + " |  "
+            if node is self or shuffled:
+                margin = "   " * (depth - 1) + " +-" * shuffled + f"({node.partitions}) "
+            lines.append(f"{margin}{node} [{node.level if node.level != LEVELS['NONE'] else ''}]")
+        return "\n".join(lines)

@@ -1,0 +1,90 @@
+"""The native driver's process, and the folder that it shares with Python (mapreduce/server/session_folder.h).
+
+The driver ends when its socket closes, so also when Python is killed. Whichever of the two ends last removes the
+folder.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import shutil
+import socket
+import subprocess
+import tempfile
+
+from tusk._driver.link import Link
+from tusk._driver.settings import engine_settings
+from tusk._driver.shipping import ship_at_start
+from tusk._installation import home
+from tusk.conf import SparkConf
+from tusk.errors import SparkException
+
+# With --deploy-mode cluster the driver has started Python, and this variable names the socket's descriptor.
+INHERITED_SOCKET = "TUSK_DRIVER_SOCKET"
+
+
+class DriverProcess:
+    def __init__(self, conf: SparkConf) -> None:
+        self._process: subprocess.Popen | None = None
+        if INHERITED_SOCKET in os.environ:
+            self.folder, self.files_root = "", os.getcwd()
+            self.link = Link(_inherited_socket(), lambda: "the driver has ended")
+            return
+        settings = engine_settings(conf)
+        disk = conf.get("spark.local.dir", "").split(",")[0] or tempfile.gettempdir()
+        os.makedirs(disk, exist_ok=True)
+        self.folder = os.path.abspath(tempfile.mkdtemp(prefix="tusk-session-", dir=disk))
+        self.files_root = os.path.join(self.folder, "added")
+        try:
+            self._start(conf, settings)
+        except BaseException:
+            shutil.rmtree(self.folder, ignore_errors=True)
+            raise
+
+    def _start(self, conf: SparkConf, settings: dict[str, str]) -> None:
+        os.mkdir(self.files_root)
+        with open(os.path.join(self.folder, "settings"), "wb") as file:
+            file.writelines(os.fsencode(f"{key}={value}\0") for key, value in settings.items())
+        on_cluster = conf.get("spark.master") == "yarn"
+        if on_cluster:
+            ship_at_start(conf, self.folder)
+        variables = {"TUSK_ROLE": "client" if on_cluster else "local", "TUSK_SESSION_DIR": self.folder}
+        ours, theirs = socket.socketpair()
+        with theirs:
+            # In a session of its own it does not get the Ctrl-C that is meant for one job.
+            self._process = subprocess.Popen(
+                [os.path.join(home(), "bin/tusk-python")],
+                stdin=theirs.fileno(),
+                env={**os.environ, **variables},
+                start_new_session=True,
+            )
+        self.link = Link(ours, self._why_gone)
+
+    def _why_gone(self) -> str:
+        assert self._process is not None
+        code = self._process.wait()
+        with contextlib.suppress(OSError), open(os.path.join(self.folder, "syslog"), errors="replace") as log:
+            for line in log:
+                words = line.split(maxsplit=5)  # They are date, time, level, program, place and message.
+                if words[2:3] == ["E"] and words[-1].startswith("the driver"):
+                    return words[-1].strip()
+        return f"the driver has ended with exit code {code}: stop this SparkContext and make a new one"
+
+    def stop(self, exit_code: int) -> None:
+        self.link.close(exit_code)
+        if self._process is None:
+            return
+        try:
+            self._process.wait(30)
+        except subprocess.TimeoutExpired:  # It may wait for a cluster that has gone.
+            self._process.kill()
+            self._process.wait()
+        shutil.rmtree(self.folder, ignore_errors=True)
+
+
+def _inherited_socket() -> socket.socket:
+    descriptor, os.environ[INHERITED_SOCKET] = os.environ[INHERITED_SOCKET], ""
+    if not descriptor:
+        raise SparkException("with --deploy-mode cluster a program has one SparkContext: don't stop it before the end")
+    return socket.socket(fileno=int(descriptor))

@@ -1,0 +1,89 @@
+"""Translates Spark's keys into the engine's."""
+
+from __future__ import annotations
+
+import os
+import re
+import sys
+
+from tusk._installation import PACKAGE, cluster_configuration
+from tusk.conf import SparkConf
+from tusk.errors import SparkException, needs_spark
+
+SHIPPED_PACKAGE = ".tusk-python.zip"
+
+_ON_A_CLUSTER = {
+    "spark.executor.cores": "tusk.runner.vcores",
+    "spark.executor.instances": "tusk.runner.count",
+    "spark.yarn.queue": "mapreduce.job.queuename",
+    "spark.yarn.maxAppAttempts": "mapreduce.am.max-attempts",
+    "spark.driver.host": "spark.driver.host",
+}
+
+
+def default_master() -> str:
+    return "yarn" if cluster_configuration() else "local[*]"
+
+
+def size(conf: SparkConf, key: str, default: str, unit: str = "m") -> int:
+    """Returns the bytes of a value such as 512m or 2g. `unit` is that of a bare number."""
+    text = conf.get(key, default)
+    match = re.fullmatch(r"(\d+)([kmgtb]?)b?", text.strip().lower())
+    if not match:
+        raise ValueError(f"{key}={text} is no size: write it like 512m or 2g")
+    return int(match[1]) << 10 * "bkmgt".index(match[2] or unit)
+
+
+def is_true(conf: SparkConf, key: str, default: bool = False) -> bool:
+    return conf.get(key, str(default)).strip().lower() == "true"
+
+
+def engine_settings(conf: SparkConf) -> dict[str, str]:
+    if is_true(conf, "spark.python.profile"):
+        raise needs_spark("The profiler (spark.python.profile)")
+    interpreter = conf.get("spark.pyspark.python") or os.environ.get("PYSPARK_PYTHON")
+    version = "%d.%d" % sys.version_info[:2]
+    settings = {
+        "mapreduce.job.name": conf.get("spark.app.name"),
+        "spark.pyspark.python": interpreter or f"{sys.executable}:python{version}:python3",
+        "spark.tusk.python.version": version,
+        "spark.driver.maxResultSize": str(size(conf, "spark.driver.maxResultSize", "1g", "b")),
+        "spark.python.worker.reuse": str(is_true(conf, "spark.python.worker.reuse", True)).lower(),
+        **_master_settings(conf),
+    }
+    if conf.contains("spark.executor.memory"):
+        # The container is as large as Spark's would be.
+        megabytes = size(conf, "spark.executor.memory", "") >> 20
+        overhead = size(conf, "spark.executor.memoryOverhead", str(max(384, megabytes // 10))) >> 20
+        settings["tusk.runner.memory-mb"] = str(megabytes + overhead)
+    for kind in ("map", "reduce"):
+        if conf.contains("spark.task.maxFailures"):
+            settings[f"mapreduce.{kind}.maxattempts"] = conf.get("spark.task.maxFailures")
+        if conf.contains("spark.speculation"):
+            settings[f"mapreduce.{kind}.speculative"] = str(is_true(conf, "spark.speculation")).lower()
+    settings.update((f"tusk.{key}", value) for key, value in conf._below("spark.tusk.").items())
+    settings.update(conf._below("spark.hadoop."))
+    settings.update(item for item in conf.getAll() if not item[0].startswith("spark."))
+    return settings
+
+
+def _master_settings(conf: SparkConf) -> dict[str, str]:
+    master = conf.get("spark.master")
+    if master == "yarn":
+        if not cluster_configuration():
+            raise SparkException(
+                "When running with master 'yarn' HADOOP_CONF_DIR must be set in the environment: `tusk cluster start` prints its value"
+            )
+        renamed = {ours: conf.get(key) for key, ours in _ON_A_CLUSTER.items() if conf.contains(key)}
+        return {"spark.tusk.python.package": SHIPPED_PACKAGE, **renamed}
+    local = re.fullmatch(r"local(?:\[(\*|[1-9]\d{0,2})(?:\s*,\s*([1-9]\d*))?\])?", master)
+    if not local:
+        raise SparkException(
+            f"Could not parse Master URL: '{master}': it is yarn, local, local[*] or local[1] to [999]"
+        )
+    return {
+        "spark.tusk.python.package": os.path.dirname(PACKAGE),
+        "tusk.runner.vcores": (local[1] or "1").replace("*", "-1"),
+        "mapreduce.map.maxattempts": local[2] or "1",
+        "mapreduce.reduce.maxattempts": local[2] or "1",
+    }

@@ -1,0 +1,139 @@
+"""Files on their way to the tasks.
+
+What is known when a session starts goes with the containers, by YARN: so an archive can hold the workers' Python.
+What the program adds later travels as a broadcast value, which the first worker of each runner writes to a file.
+"""
+
+from __future__ import annotations
+
+import importlib.util
+import io
+import os
+import shutil
+import sys
+
+from tusk._driver.link import Link
+from tusk._driver.settings import SHIPPED_PACKAGE
+from tusk._installation import PACKAGE
+from tusk._pickling import MAX_MESSAGE_BYTES, cloudpickle
+from tusk._worker.task import AddedFile
+from tusk.conf import SparkConf
+from tusk.files import place_file
+
+FILES, PY_FILES, ARCHIVES = "spark.files", "spark.submit.pyFiles", "spark.archives"
+PYTHON_ARCHIVES = (".zip", ".egg", ".whl", ".jar")
+
+
+def source_and_name(argument: str) -> tuple[str, str]:
+    """Splits "PATH" or "PATH#NAME". The source is an absolute path where it is a local file, and else a URI."""
+    source, _, name = os.fspath(argument).partition("#")
+    if source.startswith("file:"):
+        source = "/" + source.removeprefix("file:").lstrip("/")
+    if "://" not in source:
+        source = os.path.abspath(source)
+        if not os.path.exists(source):
+            raise FileNotFoundError(f"File file:{source} does not exist")
+    else:
+        name = name or source.partition("?")[0]
+    return source, os.path.basename(name or source)
+
+
+def pack_package(folder: str) -> str:
+    """Writes a zip file of this package and cloudpickle, so that workers need nothing but an interpreter."""
+    import zipfile
+
+    path = os.path.join(folder, SHIPPED_PACKAGE)
+    with zipfile.ZipFile(path, "w", strict_timestamps=False) as archive:
+        for package in (PACKAGE, os.path.dirname(cloudpickle.__file__)):
+            for parent, _, names in os.walk(package):
+                for source in (os.path.join(parent, name) for name in names if name.endswith(".py")):
+                    name = os.path.relpath(source, os.path.dirname(package))
+                    archive.write(source, name)
+                    if os.path.exists(compiled := importlib.util.cache_from_source(source)):
+                        archive.write(compiled, name + "c")
+    return path
+
+
+def ship_at_start(conf: SparkConf, session: str) -> None:
+    shipped = os.path.join(session, "shipped")
+    os.mkdir(shipped)
+    pack_package(shipped)
+    for key in (FILES, PY_FILES, ARCHIVES):
+        for source, name in map(source_and_name, conf._list(key)):
+            link = (
+                os.path.join(session, "archives", name, os.path.basename(source))
+                if key == ARCHIVES
+                else os.path.join(shipped, name)
+            )
+            if os.path.isfile(source) and not os.path.lexists(link):
+                os.makedirs(os.path.dirname(link), exist_ok=True)
+                os.symlink(source, link)
+
+
+class AddedFiles:
+    def __init__(self, link: Link, root: str, on_cluster: bool) -> None:
+        self._link, self._root, self._on_cluster = link, root, on_cluster
+        self._sources: dict[str, tuple[str, bool]] = {}  # By name: where it came from, and whether it is an archive.
+        self.to_fetch: list[AddedFile] = []
+        self.python_files: list[str] = []
+
+    def add_configured(self, conf: SparkConf) -> None:
+        for key in (FILES, PY_FILES, ARCHIVES):
+            for argument in conf._list(key):
+                name = self.add(argument, archive=key == ARCHIVES, recursive=True, at_start=True)
+                if key == PY_FILES:
+                    self.make_importable(name)
+
+    def add(self, argument: str, archive: bool = False, recursive: bool = False, at_start: bool = False) -> str:
+        """Returns the name under which tasks find it. As in Spark, adding the same path again changes nothing."""
+        source, name = source_and_name(argument)
+        if self._sources.get(name, (source,))[0] != source:
+            raise ValueError(f"{name} was already added from {self._sources[name][0]}: add {source}#OTHER_NAME")
+        folder = os.path.isdir(source)
+        if folder and not recursive:
+            raise IsADirectoryError(f"Added file file:{source} is a directory and recursive is not turned on.")
+        if not os.path.lexists(os.path.join(self._root, name)):
+            plain = os.path.isfile(source)
+            self._bring(source, name, archive or folder, send=self._on_cluster and not (at_start and plain))
+        self._sources[name] = source, archive
+        return name
+
+    def make_importable(self, name: str) -> None:
+        entry = name if name.lower().endswith(PYTHON_ARCHIVES) else ""
+        if entry not in self.python_files:
+            self.python_files.append(entry)
+            sys.path.insert(1, os.path.join(self._root, entry))
+        importlib.invalidate_caches()
+
+    def uris(self, archives: bool) -> list[str]:
+        sources = [source for source, archive in self._sources.values() if archive == archives]
+        return [source if "://" in source else f"file:{source}" for source in sources]
+
+    def _bring(self, source: str, name: str, packed: bool, send: bool) -> None:
+        if not packed and not send and os.path.isfile(source):
+            os.chmod(shutil.copy(source, os.path.join(self._root, name)), 0o755)
+            return
+        content = self._read(source)
+        if send and len(content) > MAX_MESSAGE_BYTES:
+            raise ValueError(f"{source} is above 1000 MB: name it in --files or --archives, which take any size")
+        place_file(self._root, name, content, packed)
+        if send:
+            self.to_fetch.append(AddedFile(name, int(self._link.call("broadcast", content)[0]), len(content), packed))
+
+    def _read(self, source: str) -> bytes:
+        if source.startswith(("http://", "https://", "ftp://")):
+            import urllib.request
+
+            with urllib.request.urlopen(source, timeout=60) as response:
+                return response.read()
+        if "://" in source:
+            return self._link.call("read", source)[0]
+        if os.path.isdir(source):
+            import tarfile
+
+            packed = io.BytesIO()
+            with tarfile.open(fileobj=packed, mode="w", dereference=True) as archive:
+                archive.add(source, ".")
+            return packed.getvalue()
+        with open(source, "rb") as file:
+            return file.read()

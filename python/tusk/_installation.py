@@ -1,0 +1,28 @@
+"""Finds the native programs that belong to this copy of the package."""
+
+from __future__ import annotations
+
+import os
+
+from tusk.errors import PySparkRuntimeError
+
+PACKAGE = os.path.dirname(os.path.abspath(__file__))
+# With this folder first on sys.path, `import pyspark` finds Tusk.
+SHIM = os.path.join(PACKAGE, "_shim")
+
+
+def home() -> str:
+    """Returns a build folder, or the folder lib/tusk of an installation: the nearest above the package."""
+    folder = PACKAGE
+    while folder != "/":
+        folder = os.path.dirname(folder)
+        for candidate in (folder, os.path.join(folder, "lib/tusk")):
+            if os.path.exists(os.path.join(candidate, "bin/tusk-python")):
+                return candidate
+    raise PySparkRuntimeError(f"no program tusk-python belongs to {PACKAGE}: install tusk-hadoop again")
+
+
+def cluster_configuration() -> str | None:
+    """Returns the folder in which Tusk's commands look for their configuration, if it describes a cluster."""
+    folder = os.environ.get("TUSK_CONF_DIR") or os.environ.get("HADOOP_CONF_DIR") or "/etc/tusk"
+    return folder if os.path.exists(os.path.join(folder, "yarn-site.xml")) else None

@@ -1,0 +1,1 @@
+"""The methods of RDD, by subject. Each class here builds on the one before it, and tusk.RDD is the last."""

@@ -1,0 +1,1 @@
+"""There is no JVM to talk to. This is here for programs that catch the exception of a failed job."""

@@ -1,0 +1,5 @@
+"""The names under which PySpark programs catch a failed job."""
+
+from tusk.errors import SparkException
+
+Py4JError = Py4JJavaError = SparkException

@@ -1,0 +1,85 @@
+"""A worker's life: one task after the other. The runner kills it after a task that has failed."""
+
+from __future__ import annotations
+
+import contextlib
+import gc
+import importlib
+import os
+import pickle
+import sys
+import time
+import traceback
+
+from tusk._installation import PACKAGE, SHIM
+from tusk._pickling import dumps
+from tusk._wire import Channel
+from tusk._worker import steps
+from tusk._worker.task import Task
+from tusk.broadcast import forget_unused_values
+from tusk.files import SparkFiles, place_file
+
+MAX_TRACEBACK = 32 << 10
+
+
+def serve(channel: Channel) -> None:
+    # Tasks make millions of tuples and lists and hardly a cycle: by default the collector would look every 700.
+    gc.set_threshold(50_000, 10, 10)
+    sys.setrecursionlimit(4000)  # Each RDD between two shuffles may take a few frames.
+    start_folder = os.getcwd()
+    while True:
+        Task.current = task = Task(channel, channel.receive())
+        began = time.process_time()
+        try:
+            _prepare(task, start_folder)
+            pickle.loads(task.sink)(task, task.records(task.last_node, task.partition))
+            if task.accumulators:
+                task.ask("result", dumps({number: each._value for number, each in task.accumulators.items()}))
+            cpu_ms = int((time.process_time() - began) * 1000)
+            last: tuple = ("done", cpu_ms, task.spilled_bytes, *task.hot_keys)
+        except BaseException as error:
+            last = ("failed", _describe(error).encode(errors="backslashreplace"))
+        for stream in (sys.stdout, sys.stderr):
+            with contextlib.suppress(Exception):
+                stream.flush()
+        forget_unused_values(task.stage)
+        task.end(*last)
+
+
+def _prepare(task: Task, start_folder: str) -> None:
+    """Gives the worker what the program has set and added so far."""
+    job = task.job
+    os.environ.update(job.environment)
+    SparkFiles._root = root = job.files_root or start_folder
+    for added in job.files:
+        if not os.path.lexists(os.path.join(root, added.name)):
+            place_file(root, added.name, task.ask("broadcast", added.broadcast, added.size)[0], added.packed)
+    first = [root, *(os.path.join(root, name) for name in job.python_files)] + ([SHIM] if job.shim else [])
+    sys.path[:0] = [entry for entry in reversed(first) if entry not in sys.path]
+    sys.path += [entry for entry in job.module_path if entry not in sys.path]
+    # Only folders can have changed. importlib.invalidate_caches would read every zip file again.
+    for finder in sys.path_importer_cache.values():
+        if isinstance(finder, importlib.machinery.FileFinder):
+            finder.invalidate_caches()
+
+
+def _describe(error: BaseException) -> str:
+    """Returns the traceback without Tusk's own frames, headed by the transformation that was at work."""
+    report = traceback.TracebackException.from_exception(error)
+    frames = [frame for frame in report.stack if not _is_ours(frame.filename)]
+    if site := steps.site_of(error):
+        frames.insert(0, traceback.FrameSummary(site.file, site.line, site.method))
+    report.stack[:] = frames or report.stack[-1:]
+    text = "".join(report.format()).rstrip()
+    if len(text) > MAX_TRACEBACK:
+        text = f"{text[: MAX_TRACEBACK // 2]} ... {text[-MAX_TRACEBACK // 2 :]}"
+    if isinstance(error, ModuleNotFoundError):
+        text += f"\nInstall it for {sys.executable} on the workers, or send it by --py-files or sc.addPyFile."
+    elif isinstance(error.__cause__, StopIteration):
+        text += "\n[STOP_ITERATION_OCCURRED] Caught StopIteration thrown from user's code; failing the task."
+    return f"An exception was thrown from the Python worker:\n{text}"
+
+
+def _is_ours(file: str) -> bool:
+    # Functions that came pickled name the package's folder on the driver's machine.
+    return file.startswith(PACKAGE) or "/tusk/_rdd/" in file

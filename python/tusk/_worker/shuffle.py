@@ -1,0 +1,107 @@
+"""The map side of a shuffle: chooses each record's partition, and hands the engine pickled batches."""
+
+from __future__ import annotations
+
+import reprlib
+import sys
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from tusk._pickling import BATCH_BYTES, Batcher
+from tusk._worker.spill import loads
+from tusk._worker.steps import Site
+from tusk._worker.task import Task
+
+SAMPLES = 256  # So many keys are looked at per flush, to find those that are hot.
+
+
+def portable_hash(x: Any) -> int:
+    """Hashes a key alike in all workers, and as PySpark does, so that records lie in the partitions a book shows.
+
+    Python's own hash of None and of a class is an address, which differs between machines. The hash of a string is
+    the same in all workers, but not in the user's own process.
+    """
+    kind = type(x)
+    if kind is str or kind is int:
+        return hash(x)
+    if x is None:
+        return 0
+    if isinstance(x, tuple):
+        mixed = 0x345678
+        for item in x:
+            mixed = (mixed ^ portable_hash(item)) * 1000003 & sys.maxsize
+        return mixed ^ len(x)
+    own = hash(x)  # This raises for what cannot be a key.
+    if isinstance(x, frozenset):
+        return hash(frozenset(map(portable_hash, x)))
+    if isinstance(x, type):
+        return hash(x.__name__)
+    if (
+        hasattr(x, "__dataclass_fields__")
+        and getattr(kind.__hash__, "__code__", None)
+        and kind.__hash__.__code__.co_filename == "<string>"
+    ):
+        return portable_hash(_hashed_fields(x))  # Its __hash__ is the generated one, and a field may be None.
+    return own
+
+
+def _hashed_fields(instance: Any) -> tuple:
+    fields = sys.modules["dataclasses"].fields(instance)
+    return tuple(getattr(instance, f.name) for f in fields if (f.compare if f.hash is None else f.hash))
+
+
+def write_pairs(site: Site, partitions: int, partition_of: Callable, task: Task, pairs: Iterator[Any]) -> None:
+    """The sink of a map stage. `site` names the transformation in tracebacks."""
+    buckets: dict[int, list] = defaultdict(list)
+    batcher = Batcher()
+    seen: Counter = Counter()
+    # With more partitions it gathers longer, so that batches don't become tiny.
+    enough = 100_000 + 200 * partitions
+    for load, full in loads(pairs):
+        if full or sum(map(len, buckets.values())) > enough:
+            _flush(task, buckets, batcher, seen)
+        for key, value in load:
+            buckets[partition_of(key) % partitions].append((key, value))
+    _flush(task, buckets, batcher, seen)
+    task.hot_keys = [(partition, key, count) for (partition, key), count in seen.most_common(5)]
+
+
+def _flush(task: Task, buckets: dict[int, list], batcher: Batcher, seen: Counter) -> None:
+    stride = sum(map(len, buckets.values())) // SAMPLES + 1
+    parcel, size = [], 0
+    for partition, pairs in buckets.items():
+        if len(pairs) >= 4 * stride:
+            for text, count in Counter(reprlib.repr(key) for key, _ in pairs[::stride]).most_common(3):
+                if count >= 4:  # Fewer may be chance.
+                    seen[partition, text] += count * stride
+        for batch in batcher.batches(pairs):
+            parcel.append((partition, batch))
+            size += len(batch)
+            if size > BATCH_BYTES:
+                task.ask("emit", *parcel)
+                parcel, size = [], 0
+    task.ask("emit", *parcel)
+    buckets.clear()
+
+
+def write_evenly(partitions: int, task: Task, records: Iterator[Any]) -> None:
+    """The sink of repartition: deals records out in turn. Each task begins elsewhere, and the same way each time."""
+    batcher = Batcher()
+    dealt = task.partition * 7919
+    held: list[Any] = []
+
+    def flush() -> None:
+        nonlocal dealt
+        for first in range(min(partitions, len(held))):
+            for batch in batcher.batches(held[first::partitions]):
+                task.ask("emit", (dealt + first) % partitions, batch)
+        dealt += len(held)
+        held.clear()
+
+    task.ask("emit")  # A task without records has an output too.
+    for load, full in loads(records):
+        if full or len(held) > 100_000 + 200 * partitions:
+            flush()
+        held += load
+    flush()

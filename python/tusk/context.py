@@ -1,0 +1,298 @@
+"""SparkContext: a program's connection to the engine."""
+
+from __future__ import annotations
+
+import atexit
+import os
+import sys
+import threading
+import time
+import weakref
+from collections.abc import Callable, Iterable, Sequence
+from typing import Any, ClassVar, NoReturn
+
+from tusk._driver import settings
+from tusk._driver.jobs import DESCRIPTION, GROUP, TAGS, Jobs
+from tusk._driver.lineage import Node, call_site, checked_partitions
+from tusk._driver.process import INHERITED_SOCKET, DriverProcess
+from tusk._driver.shipping import AddedFiles
+from tusk._driver.sources import Sources
+from tusk._installation import SHIM
+from tusk._rdd.core import Core
+from tusk._rdd.transformations import union_of
+from tusk._worker.task import JobSettings, Task
+from tusk.accumulators import Accumulator, AccumulatorParam, new_accumulator
+from tusk.broadcast import Broadcast
+from tusk.conf import SparkConf, system_properties
+from tusk.errors import PySparkRuntimeError, needs_spark
+from tusk.files import SparkFiles
+from tusk.rdd import RDD
+from tusk.status import StatusTracker
+from tusk.util import local_properties
+
+LOG_LEVELS = ["ALL", "TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL", "OFF"]
+ONLY_ON_DRIVER = (
+    "[CONTEXT_ONLY_VALID_ON_DRIVER] It appears that you are attempting to reference SparkContext from a broadcast "
+    "variable, action, or transformation. SparkContext can only be used on the driver, not in code that runs on "
+    "workers. For more information, see SPARK-5063."
+)
+
+
+class SparkContext(Sources):
+    """A process has one at a time, which all its threads may use.
+
+    The master is "local[N]" or "yarn". Without one it is "yarn" where a cluster is configured, else "local[*]".
+    Batches size themselves and are always pickled, whatever `batchSize` and `serializer` say.
+    """
+
+    version = "4.3.0"  # This is the PySpark whose interface it has.
+    pythonVer = "%d.%d" % sys.version_info[:2]
+    _active_spark_context: ClassVar[SparkContext | None] = None
+    _lock = threading.RLock()
+
+    def __init__(
+        self,
+        master: str | None = None,
+        appName: str | None = None,
+        sparkHome: str | None = None,
+        pyFiles: list[str] | None = None,
+        environment: dict[str, Any] | None = None,
+        batchSize: int = 0,
+        serializer: Any = None,
+        conf: SparkConf | None = None,
+        **of_the_jvm: Any,
+    ) -> None:
+        if Task.current is not None:
+            raise PySparkRuntimeError(ONLY_ON_DRIVER)
+        for name, value in of_the_jvm.items():
+            if value is not None:
+                raise needs_spark(f"SparkContext({name}=...)")
+        self._conf = conf = SparkConf().setAll(conf.getAll() if conf else ())
+        given = {
+            "spark.master": "yarn" if INHERITED_SOCKET in os.environ else master,
+            "spark.app.name": appName,
+            "spark.home": sparkHome,
+        }
+        conf.setAll(item for item in given.items() if item[1]).setExecutorEnv(pairs=list((environment or {}).items()))
+        conf.setIfMissing("spark.master", settings.default_master()).setIfMissing("spark.app.name", "pyspark-shell")
+        self.master, self.appName, self.sparkHome = (conf.get(key) for key in given)
+        self.environment = conf._below("spark.executorEnv.")
+        self.startTime = int(time.time() * 1000)
+        self._site = call_site()
+        self._on_cluster = self.master == "yarn"
+        self._spill_bytes = settings.size(conf, "spark.python.worker.memory", "512m")
+        self._checkpoint_folder: str | None = None
+        self._to_checkpoint: weakref.WeakSet[Core] = weakref.WeakSet()
+        with self._lock:
+            if other := SparkContext._active_spark_context:
+                raise ValueError(
+                    f"Cannot run multiple SparkContexts at once; existing SparkContext(app={other.appName}, "
+                    f"master={other.master}) created by {other._site}"
+                )
+            self._driver = DriverProcess(conf)
+            SparkContext._active_spark_context = self
+            try:
+                self._connect(pyFiles or [])
+            except BaseException:
+                self._stop(failed=True)
+                raise
+
+    def _connect(self, python_files: list[str]) -> None:
+        self._link = self._driver.link
+        self.applicationId, slots, mode, self._user, delimiter = map(os.fsdecode, self._link.call("hello"))
+        self._has_delimiter = bool(delimiter)
+        self._conf.set("spark.app.id", self.applicationId).set("tusk.job.mode", mode)
+        self.defaultParallelism = checked_partitions(int(self._conf.get("spark.default.parallelism", slots)))
+        watched = os.isatty(2) or "ipykernel" in sys.modules
+        self._jobs = Jobs(mode, settings.is_true(self._conf, "spark.ui.showConsoleProgress", watched))
+        self.setLogLevel(self._conf.get("spark.log.level", "WARN"))
+        SparkFiles._root = self._driver.files_root
+        self._added = AddedFiles(self._link, self._driver.files_root, self._on_cluster)
+        self._added.add_configured(self._conf)
+        for path in python_files:
+            self.addPyFile(path)
+
+    @classmethod
+    def getOrCreate(cls, conf: SparkConf | None = None) -> SparkContext:
+        with cls._lock:
+            if (active := SparkContext._active_spark_context) and active._link.ended:
+                active.stop()
+            return SparkContext._active_spark_context or cls(conf=conf)
+
+    def stop(self) -> None:
+        """Cancels what runs, and frees runners, cached partitions and temporary files. The program's end does too."""
+        self._stop(failed=False)
+
+    def _stop(self, failed: bool) -> None:
+        with self._lock:
+            if SparkContext._active_spark_context is self:
+                SparkContext._active_spark_context = None
+                local_properties().clear()
+                self._driver.stop(exit_code=int(failed))
+
+    def __enter__(self) -> SparkContext:
+        return self
+
+    def __exit__(self, type: Any, value: Any, trace: Any) -> None:
+        self._stop(failed=isinstance(value, Exception))
+
+    def __repr__(self) -> str:
+        return f"<SparkContext master={self.master} appName={self.appName}>"
+
+    def __reduce__(self) -> NoReturn:
+        raise PySparkRuntimeError(ONLY_ON_DRIVER)
+
+    def getConf(self) -> SparkConf:
+        return SparkConf(loadDefaults=False).setAll(self._conf.getAll())
+
+    @classmethod
+    def setSystemProperty(cls, key: str, value: str) -> None:
+        """Sets a default for contexts that are made later."""
+        system_properties[key] = value
+
+    @classmethod
+    def getSystemProperty(cls, key: str) -> str | None:
+        return system_properties.get(key)
+
+    def setLogLevel(self, logLevel: str) -> None:
+        """With "INFO" each job says what it has shuffled, spilled and found in the cache."""
+        if logLevel.upper() not in LOG_LEVELS:
+            raise ValueError(f"Supplied level {logLevel} did not match one of: {','.join(LOG_LEVELS)}")
+        shown = LOG_LEVELS[LOG_LEVELS.index(logLevel.upper()) :]
+        self._jobs.tell_summaries, self._jobs.tell_warnings = "INFO" in shown, "WARN" in shown
+
+    @property
+    def uiWebUrl(self) -> str | None:
+        return self._link.call("page")[0].decode() or None
+
+    @property
+    def resources(self) -> dict[str, Any]:
+        """The scheduler hands out cores and memory only, and no GPUs."""
+        return {}
+
+    def sparkUser(self) -> str:
+        return self._user
+
+    def union(self, rdds: Sequence[RDD]) -> RDD:
+        return union_of(rdds) if rdds else self.emptyRDD()
+
+    def broadcast(self, value: Any) -> Broadcast:
+        return Broadcast(self, value)
+
+    def accumulator(self, value: Any, accum_param: AccumulatorParam | None = None) -> Accumulator:
+        return new_accumulator(value, accum_param)
+
+    def addFile(self, path: str, recursive: bool = False) -> None:
+        """Brings a local, hdfs:// or http:// file to the tasks of later jobs; SparkFiles.get finds it."""
+        self._added.add(path, recursive=recursive)
+
+    def addPyFile(self, path: str) -> None:
+        """Makes a .py or .zip file importable, here and in the tasks of later jobs."""
+        self._added.make_importable(self._added.add(path))
+
+    def addArchive(self, path: str) -> None:
+        """As addFile, for a zip or tar file, which is unpacked."""
+        self._added.add(path, archive=True)
+
+    @property
+    def listFiles(self) -> list[str]:
+        return self._added.uris(archives=False)
+
+    @property
+    def listArchives(self) -> list[str]:
+        return self._added.uris(archives=True)
+
+    def setCheckpointDir(self, dirName: str) -> None:
+        self._checkpoint_folder = f"{self._path(dirName).rstrip('/')}/{os.urandom(16).hex()}"
+
+    def getCheckpointDir(self) -> str | None:
+        return self._checkpoint_folder
+
+    def setLocalProperty(self, key: str, value: str | None) -> None:
+        """Sets what the tasks of this thread's jobs read by TaskContext.getLocalProperty. None removes it."""
+        if value is None:
+            local_properties().pop(key, None)
+        else:
+            local_properties()[key] = value
+
+    def getLocalProperty(self, key: str) -> str | None:
+        return local_properties().get(key)
+
+    def setJobDescription(self, value: str | None) -> None:
+        self.setLocalProperty(DESCRIPTION, value)
+
+    def setJobGroup(self, groupId: str, description: str, interruptOnCancel: bool = False) -> None:
+        self.setLocalProperty(GROUP, groupId)
+        self.setJobDescription(description)
+        self.setInterruptOnCancel(interruptOnCancel)
+
+    def setInterruptOnCancel(self, interruptOnCancel: bool) -> None:
+        """Only sets the property: the workers of a cancelled job are always killed at once."""
+        self.setLocalProperty("spark.job.interruptOnCancel", str(interruptOnCancel).lower())
+
+    def addJobTag(self, tag: str) -> None:
+        if not tag or "," in tag:
+            raise ValueError("Spark job tag cannot be empty or contain ','.")
+        self.setLocalProperty(TAGS, ",".join(self.getJobTags() | {tag}))
+
+    def removeJobTag(self, tag: str) -> None:
+        self.setLocalProperty(TAGS, ",".join(self.getJobTags() - {tag}))
+
+    def getJobTags(self) -> set[str]:
+        return set(local_properties().get(TAGS, "").split(",")) - {""}
+
+    def clearJobTags(self) -> None:
+        self.setLocalProperty(TAGS, None)
+
+    def cancelJobGroup(self, groupId: str) -> None:
+        self._jobs.cancel(lambda job: job.group == groupId, f"part of cancelled job group {groupId}")
+
+    def cancelJobsWithTag(self, tag: str) -> None:
+        self._jobs.cancel(lambda job: tag in job.tags, f"part of cancelled job tag {tag}")
+
+    def cancelAllJobs(self) -> None:
+        self._jobs.cancel(lambda job: True, "as part of cancellation of all jobs")
+
+    def statusTracker(self) -> StatusTracker:
+        return StatusTracker(self._jobs)
+
+    def runJob(
+        self, rdd: RDD, partitionFunc: Callable, partitions: Iterable[int] | None = None, allowLocal: bool = False
+    ) -> list[Any]:
+        """Returns, in one list, what the function gives for these partitions."""
+        return rdd.mapPartitions(partitionFunc)._collect(partitions)
+
+    def show_profiles(self) -> NoReturn:
+        raise needs_spark("The profiler")
+
+    def dump_profiles(self, path: str) -> NoReturn:
+        raise needs_spark("The profiler")
+
+    def _run(self, node: Node, sink: Callable, partitions: list[int], output: str) -> list[Any]:
+        job = JobSettings(
+            properties=local_properties(),
+            environment=self.environment,
+            files=self._added.to_fetch,
+            files_root="" if self._on_cluster else self._driver.files_root,
+            python_files=self._added.python_files,
+            module_path=[] if self._on_cluster else [os.path.abspath(entry) for entry in sys.path],
+            shim=SHIM in sys.path,
+            spill_bytes=self._spill_bytes,
+        )
+        return self._jobs.run(node, sink, partitions, job, output)
+
+
+@atexit.register
+def _stop_at_exit() -> None:
+    if active := SparkContext._active_spark_context:
+        # Python sets last_value for an exception that nobody has caught. At a prompt that is no failure.
+        active._stop(failed=hasattr(sys, "last_value") and not hasattr(sys, "ps1"))
+
+
+def _forget_in_forked_child() -> None:
+    if active := SparkContext._active_spark_context:
+        SparkContext._active_spark_context = None
+        active._driver.link.abandon()
+
+
+os.register_at_fork(after_in_child=_forget_in_forked_child)

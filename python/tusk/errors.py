@@ -1,0 +1,28 @@
+"""The exceptions that a program may want to catch."""
+
+
+class PySparkException(Exception):
+    """The base of all exceptions here."""
+
+
+class PySparkRuntimeError(PySparkException, RuntimeError):
+    """The program has used something where, or when, it cannot be used."""
+
+
+class PySparkNotImplementedError(PySparkException, NotImplementedError):
+    """PySpark has this and Tusk has not."""
+
+
+class SparkException(PySparkException):
+    """The engine has refused a request, or a job has failed. PySpark raises Py4JJavaError in these places."""
+
+
+class PythonException(SparkException):
+    """A function of the program has raised in a task. The message holds the worker's traceback."""
+
+
+def needs_spark(what: str) -> PySparkNotImplementedError:
+    return PySparkNotImplementedError(
+        f"{what} is not part of Tusk, which has RDDs only: run the program with stock Spark on this cluster, "
+        "by `pip install pyspark` and `spark-submit --master yarn program.py` with HADOOP_CONF_DIR set"
+    )
