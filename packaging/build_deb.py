@@ -36,6 +36,7 @@ def add_system_files(root: Path) -> None:
         write(root / f"usr/lib/systemd/system/{link.name}.service", unit)
     for file in (DEBIAN / "etc").iterdir():
         write(root / "etc/tusk" / file.name, file.read_text())
+    write(root / "usr/lib/python3/dist-packages/tusk.pth", "/usr/lib/tusk/python\n")
     shutil.move(root / "usr/share/zsh/site-functions", root / "usr/share/zsh/vendor-completions")
     for path in (root / "usr/share").rglob("*"):  # The builder's umask shows in the files of a clone.
         path.chmod(0o755 if path.stat().st_mode & 0o100 else 0o644)

@@ -70,6 +70,13 @@ std::shared_ptr<Engine>* BeginDriver(ContainerEnvironment environment, int argc,
   return new std::shared_ptr<Engine>(driver->engine());
 }
 
+// Whoever has started the driver reads the reason from its log: a notebook shows no stderr.
+[[noreturn]] void CannotStart(const Status& why) {
+  LOG_ERROR("the driver cannot start: {}", why.message());
+  FlushLogs();
+  ExitAtOnce(1);
+}
+
 std::shared_ptr<Engine>* BeginBesideUser(const char* role, int argc, char** argv) {
   auto folder = SessionFolder::Read();
   if (!folder.ok()) Die(kDriverRole, folder.status());
@@ -78,12 +85,12 @@ std::shared_ptr<Engine>* BeginBesideUser(const char* role, int argc, char** argv
   ConfigureFileSystems(session->configuration);
   if (std::string_view(role) == kClientRole) {
     auto environment = SubmitUnmanaged(*session);
-    if (!environment.ok()) Die(kDriverRole, environment.status());
+    if (!environment.ok()) CannotStart(environment.status());
     return BeginDriver(std::move(environment).value(), argc, argv);
   }
   driver_pid = ::getpid();
   local = new LocalProcess;
-  if (const Status status = local->Start(*session); !status.ok()) Die(kDriverRole, status);
+  if (const Status status = local->Start(*session); !status.ok()) CannotStart(status);
   ::on_exit(&FinishAtExit, nullptr);
   return new std::shared_ptr<Engine>(local->engine());
 }

@@ -38,6 +38,13 @@ ONLY_ON_DRIVER = (
 )
 
 
+class _Tags(set):
+    """It prints the same in every run, as PySpark's does, whatever this process's hash seed is."""
+
+    def __repr__(self) -> str:
+        return "{%s}" % ", ".join(map(repr, sorted(self))) if self else "set()"
+
+
 class SparkContext(Sources):
     """A process has one at a time, which all its threads may use.
 
@@ -239,7 +246,7 @@ class SparkContext(Sources):
         self.setLocalProperty(TAGS, ",".join(self.getJobTags() - {tag}))
 
     def getJobTags(self) -> set[str]:
-        return set(local_properties().get(TAGS, "").split(",")) - {""}
+        return _Tags(filter(None, local_properties().get(TAGS, "").split(",")))
 
     def clearJobTags(self) -> None:
         self.setLocalProperty(TAGS, None)

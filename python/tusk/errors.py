@@ -17,8 +17,7 @@ class SparkException(PySparkException):
     """The engine has refused a request, or a job has failed. PySpark raises Py4JJavaError in these places."""
 
 
-class PythonException(SparkException):
-    """A function of the program has raised in a task. The message holds the worker's traceback."""
+PythonException = SparkException  # Where a function has raised, the message holds the worker's traceback.
 
 
 def needs_spark(what: str) -> PySparkNotImplementedError:

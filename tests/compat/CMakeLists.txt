@@ -5,3 +5,4 @@ tusk_shell_test(compat.hdfs_native hdfs_native_test.sh LABELS compat TIMEOUT 120
 tusk_shell_test(compat.pyspark pyspark_test.sh LABELS compat TIMEOUT 240)
 tusk_shell_test(compat.ha_admin ha_admin_test.sh LABELS compat TIMEOUT 240)
 tusk_shell_test(compat.linearizable linearizable_test.sh LABELS compat TIMEOUT 240)
+tusk_shell_test(compat.same_as_pyspark same_as_pyspark_test.sh LABELS compat TIMEOUT 300)

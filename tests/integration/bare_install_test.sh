@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# On a bare Debian 12 and a bare Debian 13, the wheel counts words within 20 s of `pip install`, without a compiler.
+# On a bare Debian 12 and a bare Debian 13, the wheel counts words within 20 s of `pip install`, without a compiler,
+# and runs the Python tutorial.
 # On Debian 12, pip also builds the last commit from a git URL, with the packages that its first refusal names.
 # It fetches two systems and compiles everything, so it runs only with TUSK_DEEP=1.
 # TIMEOUT: 5400 s
@@ -38,6 +39,8 @@ for suite in trixie bookworm; do
   quietly inside 'apt-get update; apt-get install -y --no-install-recommends python3-venv; ! command -v c++'
   install_and_count "${wheel##*/}"
   [ "$took_ms" -lt 20000 ] || fail "that is more than 20 s"
+  cp "$sources/tests/python/tutorial.py" "$root/root"
+  inside 'tusk submit tutorial.py lab/share/doc/tusk/docs/programs.md'
 done
 
 git clone -q "$sources" "$root/root/clone"

@@ -45,6 +45,12 @@ echo "another version" >>"$venv/lib/tusk/lib/libtusk.so"
 runs memory /other
 expect_libraries 2
 
+# Python needs nothing but the wheel, which leaves the name pyspark to the real one.
+expect_equal "$("$venv/bin/python" -c 'import tusk; print(tusk.SparkContext("local").range(101).sum())')" 5050
+expect_failure "$venv/bin/python" -c 'import pyspark'
+expect_equal "$(PYSPARK_PYTHON=$venv/bin/python tusk submit "$venv/share/tusk/examples/python/word_count.py" /text | xargs)" \
+  "alpha 2 be 1 gamma 1"
+
 # A runner has loaded nothing from any installation, though all of them are within its reach.
 printf '#!/bin/sh\ncat >/dev/null\ngrep -E "lib(tusk|grpc)" /proc/$PPID/maps\n' >"$scratch/loaded.sh"
 quietly "$scratch/moved/bin/mapred" streaming -D mapreduce.job.reduces=0 -files "$scratch/loaded.sh" -mapper loaded.sh \

@@ -16,7 +16,7 @@ from collections.abc import Callable
 from typing import Any
 
 from tusk._wire import Channel, encode
-from tusk.errors import PythonException, SparkException
+from tusk.errors import SparkException
 
 
 class Link:
@@ -53,8 +53,7 @@ class Link:
             del self._waiting[number]
         if answer[0] == b"ok":
             return answer[1:]
-        message = answer[1].decode(errors="replace")
-        raise (PythonException if "thrown from the Python worker" in message else SparkException)(message)
+        raise SparkException(answer[1].decode(errors="replace"))
 
     def close(self, exit_code: int) -> None:
         self.tell("goodbye", exit_code)

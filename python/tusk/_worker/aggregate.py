@@ -11,7 +11,8 @@ from itertools import groupby
 from operator import itemgetter
 from typing import Any
 
-from tusk._worker.spill import Runs, hold, loads
+from tusk._worker.memory import loads
+from tusk._worker.spill import Runs, hold
 
 _HASH = itemgetter(0)
 

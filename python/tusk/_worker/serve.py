@@ -14,7 +14,7 @@ import traceback
 from tusk._installation import PACKAGE, SHIM
 from tusk._pickling import dumps
 from tusk._wire import Channel
-from tusk._worker import steps
+from tusk._worker import memory, steps
 from tusk._worker.task import Task
 from tusk.broadcast import forget_unused_values
 from tusk.files import SparkFiles, place_file
@@ -43,6 +43,8 @@ def serve(channel: Channel) -> None:
             with contextlib.suppress(Exception):
                 stream.flush()
         forget_unused_values(task.stage)
+        if memory.resident_bytes() > max(task.spill_bytes // 2, 16 << 20):
+            memory.give_back()
         task.end(*last)
 
 

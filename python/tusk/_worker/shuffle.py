@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from tusk._pickling import BATCH_BYTES, Batcher
-from tusk._worker.spill import loads
+from tusk._worker.memory import loads
 from tusk._worker.steps import Site
 from tusk._worker.task import Task
 

@@ -1,4 +1,4 @@
-"""What lets a worker handle more than its memory holds: a gauge, lists on disk, and sorted runs."""
+"""What lets a worker handle more than its memory holds: lists on disk, and sorted runs."""
 
 from __future__ import annotations
 
@@ -9,39 +9,10 @@ from itertools import chain, islice
 from typing import Any
 
 from tusk._pickling import Batcher, unbatch
+from tusk._worker.memory import loads
 from tusk._worker.task import current_task
 
 MERGE_WIDTH = 16  # So many runs are merged at a time, each with one batch in memory.
-PAGE_BYTES = os.sysconf("SC_PAGE_SIZE")
-
-
-def _resident_bytes() -> int:
-    with open("/proc/self/statm", "rb", buffering=0) as file:
-        fields = file.read(200).split()
-    return (int(fields[1]) - int(fields[2])) * PAGE_BYTES
-
-
-def loads(records: Iterable[Any]) -> Iterator[tuple[Iterator[Any], bool]]:
-    """Cuts records into slices, and says before each whether the caller must first get rid of what it holds.
-
-    The size of Python objects cannot be added up, so the process is measured between slices. They begin with one
-    record, and grow while memory grows slowly. The caller reads each slice to its end.
-    """
-    iterator = iter(records)
-    limit = current_task().spill_bytes
-    count, ceiling, before = 1, 0, 0
-    for first in iterator:
-        now = _resident_bytes()
-        # What is there at the first record belongs to others, such as a broadcast value or a sort upstream.
-        ceiling = ceiling or max(limit, now + limit // 4)
-        count = max(1, count // 2) if now - before > limit // 16 else min(2 * count, 16384)
-        before = now
-        if now > ceiling:
-            yield iter(()), True
-            # Python keeps some of the freed memory, and fills it before the process grows again.
-            before = _resident_bytes()
-            ceiling = max(limit, before + limit // 32)
-        yield chain((first,), islice(iterator, count)), False
 
 
 class SpillFile:

@@ -1,0 +1,22 @@
+#!/usr/bin/env bash
+# One program prints the same on stock PySpark and on Tusk, signatures included, and each reads the other's files.
+# The example notebook runs from top to bottom in our kernel, beside an installed PySpark.
+. "$(dirname "$0")/../lib/cluster.sh"
+. "$(dirname "$0")/../lib/python.sh"
+. "$(dirname "$0")/stock.sh"
+need_python_clients
+command -v java >/dev/null || skip_unless_required "there is no java"
+PATH=$compat_cache/venv/bin:$PATH
+program=$sources/tests/compat/same_as_pyspark.py
+cd "$scratch" || exit
+
+tusk submit "$program" ours ours >/dev/null
+SPARK_LOCAL_IP=127.0.0.1 SPARK_SUBMIT_OPTS="${java_options[*]}" python "$program" theirs ours >expected
+tusk submit "$program" ours theirs | diff expected -
+
+export JUPYTER_DATA_DIR=$scratch/jupyter IPYTHONDIR=$scratch/ipython
+tusk kernel install --master 'local[2]'
+cp "$sources/examples/python/disk_and_memory.ipynb" notebook.ipynb
+jupyter-execute --inplace notebook.ipynb
+expect_contains "$(cat notebook.ipynb)" "disk: the ranks add up to 20000"
+expect_contains "$(cat notebook.ipynb)" "shuffled through disk"

@@ -1,0 +1,14 @@
+#!/usr/bin/env bash
+# Python programs without a cluster: all of tests/python, the tutorial, the examples and the prompt.
+# TIMEOUT: 400 s
+. "$(dirname "$0")/../lib/cluster.sh"
+. "$(dirname "$0")/../lib/python.sh"
+
+run_python_tests test_operators test_context test_submit
+if compares_figures; then run_python_tests test_beyond_memory; fi
+run_tutorial
+echo "to be or not to be" >"$scratch/text"
+expect_equal "$(tusk submit "$sources/examples/python/word_count.py" "$scratch/text" | xargs)" "be 2 to 2 not 1 or 1"
+expect_contains "$(tusk submit "$sources/examples/python/join.py")" "Ada 42"
+expect_contains "$(tusk submit --mode disk "$sources/examples/python/k_means.py" 3000)" "[(0, 0), (0, 9), (9, 0)]"
+expect_contains "$(echo 'sc.range(101).sum()' | tusk pyspark 2>&1)" 5050

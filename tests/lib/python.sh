@@ -1,0 +1,16 @@
+# shellcheck shell=bash
+# Sourced after cluster.sh by tests of the Python package.
+python_tests=$(cd "$(dirname "${BASH_SOURCE[0]}")/../python" && pwd)
+sources=${python_tests%/tests/python}
+unset PYTHONHASHSEED PYSPARK_PYTHON PYSPARK_DRIVER_PYTHON TUSK_CONF_DIR
+export HADOOP_CONF_DIR=$scratch  # Until start_cluster there is no cluster, whatever this machine has.
+
+# Runs modules or classes of tests/python with a plain interpreter, as `python program.py` would.
+run_python_tests() {
+  PYTHONPATH=$(dirname "$TUSK_BIN")/python:$python_tests python3 -m unittest "$@"
+}
+
+# Runs the tutorial of docs/programs.md in a folder of its own and compares what it prints.
+run_tutorial() {  # [OPTION OF tusk submit]...
+  (cd "$(mktemp -d -p "$scratch")" && tusk submit "$@" "$python_tests/tutorial.py" "$sources/docs/programs.md")
+}

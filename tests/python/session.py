@@ -1,0 +1,73 @@
+"""What the tests share. TUSK_TEST_MASTER=yarn runs them on the configured cluster."""
+
+import os
+import random
+import subprocess
+import sys
+import tempfile
+import textwrap
+import time
+import unittest
+
+from tusk import SparkConf, SparkContext
+
+ON_CLUSTER = os.environ.get("TUSK_TEST_MASTER") == "yarn"
+DEEP = bool(os.environ.get("TUSK_DEEP"))
+SEED = int(os.environ.get("TUSK_TEST_SEED") or random.randrange(1 << 30))
+print(f"TUSK_TEST_SEED={SEED}")
+
+
+def eventually(condition):
+    deadline = time.monotonic() + 60
+    while not condition():
+        assert time.monotonic() < deadline, "did not come true"
+        time.sleep(0.01)
+
+
+def alive(pid):
+    try:
+        with open(f"/proc/{pid}/stat") as stat:
+            return stat.read().rsplit(")", 1)[1].split()[0] != "Z"
+    except OSError:
+        return False
+
+
+class WithFolder(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = folder.name
+
+    def write(self, name, content):
+        path = os.path.join(self.folder, name)
+        os.makedirs(os.path.dirname(path), exist_ok=True)
+        with open(path, "wb") as file:
+            file.write(content if isinstance(content, bytes) else textwrap.dedent(content).encode())
+        return path
+
+    def submit(self, program, *options, **variables):
+        """Starts `tusk submit`, whose temporary files go to the folder tmp."""
+        os.makedirs(f"{self.folder}/tmp", exist_ok=True)
+        master = "yarn" if ON_CLUSTER else "local[2]"
+        environment = {
+            **os.environ,
+            "TMPDIR": f"{self.folder}/tmp",
+            "PYSPARK_DRIVER_PYTHON": sys.executable,
+            **variables,
+        }
+        environment.pop("PYTHONPATH", None)
+        command = ["tusk", "submit", "--master", master, *options, self.write("program.py", program), "--own", "a b"]
+        process = subprocess.Popen(command, env=environment, text=True, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+        self.addCleanup(process.__exit__, None, None, None)
+        self.addCleanup(process.kill)
+        return process
+
+
+class WithContext(WithFolder):
+    settings = {}
+
+    @classmethod
+    def setUpClass(cls):
+        conf = SparkConf().set("spark.task.maxFailures", 1).setAll(cls.settings.items())
+        cls.sc = SparkContext("yarn" if ON_CLUSTER else "local[3]", cls.__name__, conf=conf)
+        cls.addClassCleanup(cls.sc.stop)

@@ -1,0 +1,179 @@
+"""What a context does beside the operators, and what it does with bad input and bad workers."""
+
+import contextlib
+import dataclasses
+import io
+import os
+import pickle
+import signal
+import subprocess
+import tarfile
+import threading
+import time
+from operator import add
+
+from session import DEEP, WithContext, alive, eventually
+from tusk import BarrierTaskContext, InheritableThread, SparkFiles, TaskContext
+from tusk._worker.task import current_task
+from tusk.errors import PythonException, SparkException
+
+
+class BadInput(WithContext):
+    settings = {"tusk.runner.memory-mb": 512, "spark.driver.maxResultSize": "4m"}
+
+    def fails(self, pattern, function, kind=SparkException):
+        with self.assertRaisesRegex(kind, pattern):
+            self.sc.range(2, numSlices=1).map(function).collect()
+        self.assertEqual(self.sc.range(5).sum(), 10)
+
+    def test_a_traceback_names_the_transformation(self):
+        numbers = self.sc.parallelize(["1", "x"]).map(int)
+        with self.assertRaisesRegex(PythonException, r'test_context.py", line \d+, in map\n.*map\(int\)\nValueError'):
+            numbers.filter(bool).sum()
+        with self.assertRaisesRegex(PythonException, r"(?s)in groupByKey\n.*unhashable type: 'list'"):
+            self.sc.parallelize([([], 1)]).groupByKey().count()
+
+    def test_functions_that_cannot_travel(self):
+        lock, sc, rdd = threading.Lock(), self.sc, self.sc.range(1)
+        self.fails(
+            r"Could not serialize object: TypeError: .*lock.*test_context.py:\d+", lambda _: lock, pickle.PicklingError
+        )
+        self.fails("reference SparkContext", lambda _: sc.range(1), pickle.PicklingError)
+        self.fails("reference an RDD", lambda _: rdd.count(), pickle.PicklingError)
+        self.fails("No module named 'absent'\nInstall it .* --py-files", lambda _: __import__("absent"))
+
+    def test_a_bad_worker_ends_its_attempt_only(self):
+        cached = self.sc.range(3).map(lambda _: os.urandom(8)).cache()
+        before = cached.collect()
+        self.fails(r"crashed\): exit code 7", lambda _: os._exit(7))
+        self.fails("SystemExit", lambda _: __import__("sys").exit())
+        self.fails("crashed.*signal 9", lambda _: os.kill(os.getpid(), 9) if os.fork() else time.sleep(600))
+        self.fails("crashed", lambda _: [os.kill(pid, signal.SIGKILL) for pid in (os.getppid(), os.getpid())])
+        self.fails("STOP_ITERATION_OCCURRED", lambda _: next(iter(())))
+        self.fails("in one piece", lambda _: current_task()._channel.socket.sendall(b"garbage!"))
+        self.fails("unknown stream", lambda _: current_task().ask("read", 99))
+        self.assertEqual(cached.collect(), before)
+        self.fails(
+            "has grown to .* spark.executor.memory",
+            lambda _: [(b"x" * (2**21 + n), time.sleep(0.004)) for n in range(1000)],
+        )
+
+    def test_too_much_for_runner_or_driver(self):
+        huge = self.sc.broadcast(bytes(80 << 20))
+        self.fails("broadcast value .* of 80 MB .* spark.executor.memory", lambda _: len(huge.value))
+        huge.destroy()
+        self.fails("after it was destroyed", lambda _: huge.value, pickle.PicklingError)
+        self.fails("spark.driver.maxResultSize", lambda _: bytes(3 << 20))
+        with self.assertRaisesRegex(SparkException, "spark.driver.maxResultSize"):
+            self.sc.range(6, numSlices=6).map(lambda _: bytes(1 << 20)).collect()
+
+    def test_an_iterator_is_read_once_and_lazily(self):
+        twice = self.sc.range(4, numSlices=1).mapPartitions(lambda records: [list(records), list(records)])
+        self.assertEqual(twice.collect(), [[0, 1, 2, 3], []])
+        self.assertEqual(self.sc.range(1 << 60).flatMap(lambda n: range(1 << 60)).take(2), [0, 1])
+
+    def test_bytes_that_are_no_utf8_are_replaced_and_reported(self):
+        path = self.write("latin.txt", b"caf\xe9\r\n\nlast")
+        with contextlib.redirect_stderr(io.StringIO()) as said:
+            self.assertEqual(self.sc.textFile(f"file://{path}").collect(), ["caf\ufffd", "", "last"])
+        self.assertIn("latin.txt", said.getvalue())
+        self.assertEqual(self.sc.textFile(f"file://{path}", use_unicode=False).first(), b"caf\xe9")
+
+    def test_a_failed_save_leaves_nothing(self):
+        with self.assertRaisesRegex(SparkException, "ZeroDivisionError"):
+            self.sc.range(4, numSlices=4).map(lambda n: 1 / (3 - n)).saveAsTextFile(f"file://{self.folder}/out")
+        self.assertEqual(os.listdir(self.folder), [])
+        with self.assertRaisesRegex(SparkException, "Output directory .* already exists"):
+            self.sc.range(1).saveAsTextFile(f"file://{self.folder}")
+        missing = self.sc.textFile("/absent").map(len)
+        self.assertRaisesRegex(SparkException, "Input path does not exist", missing.count)
+
+    def test_many_tiny_files_and_partitions(self):
+        count = 10_000 if DEEP else 500
+        for number in range(count):
+            self.write(f"{number}.txt", f"{number % 7}\n")
+        counts = self.sc.textFile(f"file://{self.folder}").map(lambda line: (line, 1)).reduceByKey(add)
+        self.assertEqual((counts.getNumPartitions(), counts.values().sum()), (count, count))
+        self.assertEqual(self.sc.wholeTextFiles(f"file://{self.folder}").glom().map(len).collect(), [count // 2] * 2)
+
+    def test_an_archive_stays_in_its_folder(self):
+        with tarfile.open(f"{self.folder}/bad.tar", "w") as archive:
+            archive.addfile(tarfile.TarInfo("../outside"))
+        self.assertRaisesRegex(ValueError, "leads out of the archive", self.sc.addArchive, f"{self.folder}/bad.tar")
+
+    def test_cancelling_kills_a_looping_worker_and_its_children(self):
+        folder, heard = self.folder, []
+
+        def loop(_):
+            os.mkdir(f"{folder}/{os.getpid()} {subprocess.Popen(['sleep', '600']).pid}")
+            while True:
+                time.sleep(1)
+
+        def run():
+            try:
+                self.sc.range(1, numSlices=1).map(loop).distinct().count()
+            except SparkException as error:
+                heard.append(str(error))
+
+        self.sc.setJobGroup("loops", "for ever")
+        thread = InheritableThread(run)
+        thread.start()
+        eventually(lambda: os.listdir(folder) and self.sc.statusTracker().getActiveStageIds())
+        self.sc.cancelJobGroup("loops")
+        thread.join()
+        self.assertIn("cancelled job group loops", heard[0])
+        eventually(lambda: not any(map(alive, os.listdir(folder)[0].split())))
+
+
+class Features(WithContext):
+    settings = {"spark.task.maxFailures": 2, "spark.executorEnv.COURSE": "big data"}
+
+    def test_functions_are_pickled_when_pyspark_pickles_them(self):
+        limit = 1
+        late, early = self.sc.range(5).filter(lambda n: n < limit), self.sc.range(5).filter(lambda n: n < limit).cache()
+        limit = 3
+        self.assertEqual((late.count(), early.count()), (3, 1))
+
+    def test_the_cache_is_filled_by_take_and_cannot_be_changed(self):
+        computed = self.sc.accumulator(0)
+        lists = self.sc.range(100, numSlices=1).map(lambda n: computed.add(1) or [n]).cache()
+        lists.first()
+        lists.foreach(list.clear)
+        self.assertEqual((lists.map(len).sum(), computed.value), (100, 100))
+        self.assertEqual((lists.unpersist().count(), computed.value), (100, 200))
+
+    def test_equal_keys_meet_however_they_pickle_or_hash(self):
+        point = dataclasses.make_dataclass("Point", ["x", "y"], frozen=True)
+        keys = [1, 1.0, True, point(1, None), frozenset([None, "a"]), int] * 6
+        counts = self.sc.parallelize(keys, 6).map(lambda key: (key, 1)).reduceByKey(add, 17)
+        self.assertEqual(sorted(counts.values().collect()), [6, 6, 6, 18])
+
+    def test_tasks_see_what_was_added_and_set(self):
+        self.sc.addPyFile(self.write("added_module.py", "ANSWER = 42"))
+        self.sc.addFile(os.path.dirname(self.write("tree/leaf", "green")), recursive=True)
+        self.sc.setLocalProperty("lesson", "3")
+
+        def look(_):
+            with open(SparkFiles.get("tree/leaf")) as leaf:
+                return (
+                    __import__("added_module").ANSWER,
+                    leaf.read(),
+                    TaskContext.get().getLocalProperty("lesson"),
+                    os.environ["COURSE"],
+                )
+
+        self.assertEqual(self.sc.range(6, numSlices=6).map(look).distinct().collect(), [(42, "green", "3", "big data")])
+
+    def test_a_barrier_stage_runs_and_restarts_as_a_whole(self):
+        def gather(_):
+            task = BarrierTaskContext.get()
+            assert task.partitionId() > 0 or task.attemptNumber() > 0
+            yield tuple(task.allGather(f"{task.partitionId()}.{task.attemptNumber()}")), len(task.getTaskInfos())
+
+        three = self.sc.range(3, numSlices=3).barrier()
+        both = three.mapPartitions(gather).partitionBy(1) + three.mapPartitions(gather).partitionBy(1)
+        self.assertEqual(both.collect(), [(("0.1", "1.1", "2.1"), 3)] * 6)
+        uneven = three.mapPartitionsWithIndex(lambda index, _: BarrierTaskContext.get().allGather() if index else [])
+        self.assertRaisesRegex(SparkException, "equally often", uneven.count)
+        too_many = self.sc.range(1, numSlices=5000).barrier().mapPartitions(iter)
+        self.assertRaisesRegex(SparkException, "needs 5000 slots", too_many.count)
