@@ -11,7 +11,8 @@ program=$sources/tests/compat/same_as_pyspark.py
 cd "$scratch" || exit
 
 tusk submit "$program" ours ours >/dev/null
-SPARK_LOCAL_IP=127.0.0.1 SPARK_SUBMIT_OPTS="${java_options[*]}" python "$program" theirs ours >expected
+PYSPARK_SUBMIT_ARGS="--conf spark.ui.showConsoleProgress=false pyspark-shell" \
+  SPARK_LOCAL_IP=127.0.0.1 SPARK_SUBMIT_OPTS="${java_options[*]}" python "$program" theirs ours >expected
 tusk submit "$program" ours theirs | diff expected -
 
 export JUPYTER_DATA_DIR=$scratch/jupyter IPYTHONDIR=$scratch/ipython

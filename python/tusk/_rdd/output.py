@@ -91,5 +91,16 @@ class Output(Pairs):
         keys, values = conf.get("mapreduce.job.output.key.class"), conf.get("mapreduce.job.output.value.class")
         self.saveAsHadoopFile(path, kind, keys, values, keyConverter, valueConverter, conf)
 
-    saveAsNewAPIHadoopFile = saveAsHadoopFile
+    def saveAsNewAPIHadoopFile(
+        self,
+        path: str,
+        outputFormatClass: str,
+        keyClass: str | None = None,
+        valueClass: str | None = None,
+        keyConverter: str | None = None,
+        valueConverter: str | None = None,
+        conf: dict[str, str] | None = None,
+    ) -> None:
+        self.saveAsHadoopFile(path, outputFormatClass, keyClass, valueClass, keyConverter, valueConverter, conf)
+
     saveAsNewAPIHadoopDataset = saveAsHadoopDataset

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import functools
 import os
+import threading
 from collections.abc import Iterable, Iterator
 from itertools import chain, islice
 from typing import Any
@@ -40,17 +41,21 @@ def loads(records: Iterable[Any]) -> Iterator[tuple[Iterator[Any], bool]]:
     thousands. The caller reads each slice to its end.
     """
     iterator = iter(records)
-    limit = current_task().spill_bytes
-    held = ceiling = 0
+    task = current_task()
+    limit = task.spill_bytes
+    held = ceiling = lowest = 0
     for first in iterator:
         now = resident_bytes()
-        # What is there at the first record belongs to others, such as a broadcast value or a sort upstream.
-        ceiling = ceiling or max(limit, now + limit // 4)
+        if not ceiling:  # What is there already belongs to others, such as a broadcast value or a sort upstream.
+            ceiling = lowest = max(limit, now + limit // 4)
         if now > ceiling:
             yield iter(()), True
+            # What the caller has passed on may now wait for the shuffle, whose writer is on the main thread.
+            if threading.current_thread() is threading.main_thread():
+                task.flush_shuffle()
             give_back()
             # Python keeps some of the freed memory, and fills it before the process grows again.
-            held, ceiling = 0, max(ceiling, resident_bytes() + limit // 32)
+            held, ceiling = 0, max(lowest, resident_bytes() + limit // 32)
         further = min(held // 4, LONGEST_SLICE)
         held += 1 + further
         yield chain((first,), islice(iterator, further)), False

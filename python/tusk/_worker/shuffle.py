@@ -6,6 +6,7 @@ import reprlib
 import sys
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator
+from functools import partial
 from typing import Any
 
 from tusk._pickling import BATCH_BYTES, Batcher
@@ -54,16 +55,16 @@ def _hashed_fields(instance: Any) -> tuple:
 def write_pairs(site: Site, partitions: int, partition_of: Callable, task: Task, pairs: Iterator[Any]) -> None:
     """The sink of a map stage. `site` names the transformation in tracebacks."""
     buckets: dict[int, list] = defaultdict(list)
-    batcher = Batcher()
     seen: Counter = Counter()
+    task.flush_shuffle = flush = partial(_flush, task, buckets, Batcher(), seen)
     # With more partitions it gathers longer, so that batches don't become tiny.
     enough = 100_000 + 200 * partitions
-    for load, full in loads(pairs):
-        if full or sum(map(len, buckets.values())) > enough:
-            _flush(task, buckets, batcher, seen)
+    for load, _ in loads(pairs):
+        if sum(map(len, buckets.values())) > enough:
+            flush()
         for key, value in load:
             buckets[partition_of(key) % partitions].append((key, value))
-    _flush(task, buckets, batcher, seen)
+    flush()
     task.hot_keys = [(partition, key, count) for (partition, key), count in seen.most_common(5)]
 
 
@@ -100,8 +101,10 @@ def write_evenly(partitions: int, task: Task, records: Iterator[Any]) -> None:
         held.clear()
 
     task.ask("emit")  # A task without records has an output too.
-    for load, full in loads(records):
-        if full or len(held) > 100_000 + 200 * partitions:
+    task.flush_shuffle = flush
+    for load, _ in loads(records):
+        if len(held) > 100_000 + 200 * partitions:
             flush()
-        held += load
+        for record in load:  # A flush may come in between.
+            held.append(record)
     flush()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pickle
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from itertools import chain
 from typing import Any, ClassVar, NamedTuple
 
@@ -56,6 +56,7 @@ class Task:
         # The other half of the share is for the spill itself and for the user's functions.
         self.spill_bytes = min(self.job.spill_bytes, share // 2)
         self.spilled_bytes = 0
+        self.flush_shuffle: Callable[[], None] = lambda: None  # The sink of a map stage sets it.
         self.hot_keys: list[tuple[int, str, int]] = []
         self.accumulators: dict[int, Any] = {}
         self.in_barrier_stage = False
