@@ -1,7 +1,14 @@
 tusk_library(
   mapreduce_driver
   SRCS driver.cc
+       driver_status.cc
+       slot_use.cc
+       running_attempts.cc
+       attempt_log.cc
+       cache_history.cc
+       shuffle_skew.cc
        dag_scheduler.cc
+       stage_status.cc
        barrier_stages.cc
        task_scheduler.cc
        map_outputs.cc
@@ -12,6 +19,6 @@ tusk_library(
 tusk_test(
   mapreduce_driver_test
   SRCS driver_test.cc dag_scheduler_test.cc task_scheduler_test.cc partition_offsets_test.cc
-       program_log_test.cc
+       program_log_test.cc slot_use_test.cc
   DEPS mapreduce_driver common_testing
   LABELS unit)

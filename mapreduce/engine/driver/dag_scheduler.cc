@@ -11,9 +11,6 @@ namespace {
 
 using Phase = TaskState::Phase;
 
-constexpr size_t kStagesShown = 200;      // the last ones: an iterative program has thousands
-constexpr size_t kPartitionsShown = 256;  // of a shuffle: followers hear of it many times a second
-
 }  // namespace
 
 void StageState::AddTask(int partition) {
@@ -47,6 +44,9 @@ StatusOr<StageId> DagScheduler::MakeStage(LineageId last, const OpSpec& sink) {
   stage.reads = std::move(reads);
   stage.barrier = std::ranges::any_of(
       plan.nodes, [&](const StageNode& node) { return lineage_->Find(node.id)->barrier; });
+  stage.detail.id = id;
+  for (const ShuffleId shuffle : stage.reads)
+    stage.detail.parents.push_back(map_stages_.at(shuffle));
   stage.report.id = id;
   stage.report.name = plan.name;
   stage.plan = std::make_shared<const StagePlan>(std::move(plan));
@@ -139,6 +139,7 @@ void DagScheduler::CancelAll(const Status& why) {
 
 DagChanges DagScheduler::Advance(int64_t now_ms) {
   DagChanges changes;
+  changes.kill = std::exchange(losers_, {});
   for (const JobNumber number : std::exchange(may_be_over_, {})) {
     const auto job = jobs_.find(number);
     if (job == jobs_.end() || !FinishIfOver(number, job->second, now_ms, &changes)) continue;
@@ -204,60 +205,29 @@ bool DagScheduler::FinishIfOver(JobNumber number, Job& job, int64_t now_ms, DagC
   return true;
 }
 
-void DagScheduler::Retire(StageId id) {
-  const auto stage = stages_.find(id);
-  StageStatus status = StatusOf(stage->second);
-  if (status.finish_ms != 0) status.done = status.tasks;
-  retired_tasks_ += status.tasks;
-  retired_[id] = std::move(status);
-  if (retired_.size() > kStagesShown) retired_.erase(retired_.begin());
-  stages_.erase(stage);
-}
-
-StageStatus DagScheduler::StatusOf(const StageState& stage) const {
-  StageStatus status;
-  status.id = stage.report.id;
-  status.job = stage.plan->job;
-  status.name = stage.report.name;
-  status.shuffle_map = stage.report.shuffle_map;
-  status.tasks = stage.report.tasks;
-  status.done = stage.count(Phase::kDone);
-  status.running = stage.count(Phase::kRunning);
-  status.failed_attempts = stage.report.failed_attempts;
-  status.start_ms = stage.report.start_ms;
-  status.finish_ms = stage.report.finish_ms;
-  if (status.shuffle_map) {
-    const std::vector<int64_t>& bytes = outputs_.PartitionBytes(stage.plan->shuffle);
-    status.shuffle_bytes = std::accumulate(bytes.begin(), bytes.end(), int64_t{0});
-    if (bytes.size() <= kPartitionsShown) status.shuffle_partition_bytes = bytes;
-  }
-  return status;
-}
-
-void DagScheduler::FillStages(ProgramStatus* status) const {
-  int64_t done = retired_tasks_;
-  for (const auto& [id, stage] : stages_) done += stage.count(Phase::kDone);
-  status->progress = tasks_ == 0 ? 0 : static_cast<double>(done) / static_cast<double>(tasks_);
-  // Both are in order of ids: the last ones are taken from behind.
-  auto ended = retired_.rbegin();
-  auto there = stages_.rbegin();
-  while (status->stages.size() < kStagesShown &&
-         (ended != retired_.rend() || there != stages_.rend())) {
-    if (there == stages_.rend() || (ended != retired_.rend() && ended->first > there->first)) {
-      status->stages.push_back((ended++)->second);
-    } else {
-      status->stages.push_back(StatusOf((there++)->second));
-    }
-  }
-  std::ranges::reverse(status->stages);
-}
-
-void DagScheduler::Count(StageId id, StageState& stage, std::string_view name, int64_t amount) {
-  stage.report.counters.Add(counter::kJobGroup, name, amount);
-  counters_.Add(counter::kJobGroup, name, amount);
+void DagScheduler::Count(StageId id, StageState& stage, std::string_view name, int64_t amount,
+                         std::string_view group) {
+  stage.report.counters.Add(group, name, amount);
+  counters_.Add(group, name, amount);
   for (auto& [number, job] : jobs_) {
-    if (job.stages.contains(id)) job.counters.Add(counter::kJobGroup, name, amount);
+    if (job.stages.contains(id)) job.counters.Add(group, name, amount);
   }
+}
+
+void DagScheduler::CountOwn(StageId id, std::string_view name) {
+  const auto stage = stages_.find(id);
+  if (stage != stages_.end()) Count(id, stage->second, name, 1, counter::kTuskGroup);
+}
+
+void DagScheduler::CountLaunch(StageId id, StageState& stage, int amount) {
+  stage.report.attempts += amount;
+  Count(id, stage, counter::kLaunchedTasks, amount);
+  Count(id, stage, stage.reduces() ? counter::kLaunchedReduces : counter::kLaunchedMaps, amount);
+}
+
+void DagScheduler::CountKill(StageId id, StageState& stage) {
+  Count(id, stage, counter::kKilledTasks);
+  Count(id, stage, stage.reduces() ? counter::kKilledReduces : counter::kKilledMaps);
 }
 
 JobResult DagScheduler::ResultOf(JobNumber number, Job& job, int64_t now_ms) const {
@@ -358,6 +328,8 @@ void DagScheduler::KillAttempts(StageId id, StageState& stage, DagChanges* chang
     if (task.phase != Phase::kRunning) continue;
     TaskAttemptId attempt{id, partition, task.attempts - 1, task.running_serial};
     changes->kill.emplace_back(task.runner, attempt);
+    attempt.serial = task.rival_serial;
+    if (attempt.serial != 0) changes->kill.emplace_back(task.rival_runner, attempt);
     EndAttempt(id, stage, partition, task);
   }
 }
@@ -387,16 +359,21 @@ TaskSpec DagScheduler::Start(const Assignment& assignment) {
   const int partition = assignment.partition;
   StageState& stage = stages_.at(id);
   TaskState& task = stage.tasks.at(partition);
-  CHECK(task.phase == Phase::kWaiting) << "partition " << partition << " was not waiting";
+  CHECK(task.phase == (assignment.speculative ? Phase::kRunning : Phase::kWaiting))
+      << "partition " << partition << " cannot start";
+  if (assignment.speculative) {
+    task.speculated = true;
+    task.rival_serial = task.running_serial;
+    task.rival_runner = task.runner;
+    CountOwn(id, counter::kSpeculativeAttempts);
+  }
   stage.SetPhase(partition, task, Phase::kRunning);
   task.runner = assignment.runner;
   task.running_serial = ++last_serial_;
   TaskSpec spec;
   spec.id = {id, partition, task.attempts++, task.running_serial};
   if (const Job* job = JobOf(id)) spec.properties = job->request.properties;
-  ++stage.report.attempts;
-  Count(id, stage, counter::kLaunchedTasks);
-  Count(id, stage, stage.reduces() ? counter::kLaunchedReduces : counter::kLaunchedMaps);
+  CountLaunch(id, stage, 1);
   if (assignment.had_preference) {
     const auto [tasks, maps] = assignment.locality <= Locality::kNode
                                    ? std::pair(counter::kDataLocalTasks, counter::kDataLocalMaps)
@@ -423,14 +400,39 @@ TaskSpec DagScheduler::Start(const Assignment& assignment) {
   return spec;
 }
 
+std::optional<int64_t> DagScheduler::SharableBytes(StageId id, int partition) const {
+  const StageState& stage = stages_.at(id);
+  if (stage.barrier || !stage.reduces() || stage.tasks.at(partition).attempts > 0)
+    return std::nullopt;
+  int64_t bytes = 0;
+  for (const NodePartition& at : PartitionsBehind(*lineage_, stage.plan->last, partition)) {
+    const auto node = lineage_->Find(at.node);
+    if (node->parents.empty()) return std::nullopt;
+    for (const Dependency& parent : node->parents) {
+      const auto* shuffle = std::get_if<ShuffleDependency>(&parent);
+      if (shuffle == nullptr) continue;
+      if (!outputs_.Complete(shuffle->id)) return std::nullopt;
+      bytes += outputs_.PartitionBytes(shuffle->id)[at.partition];
+    }
+  }
+  return bytes;
+}
+
+bool DagScheduler::MaySpeculate(const TaskAttemptId& id) const {
+  const StageState* const stage = FindStage(id.stage);
+  if (stage == nullptr || stage->barrier || !stage->wanted) return false;
+  if (!(stage->reduces() ? options_.speculate_reduces : options_.speculate_maps)) return false;
+  // Before half of the tasks are done, nobody knows what is slow.
+  if (2 * stage->count(Phase::kDone) < std::ssize(stage->tasks)) return false;
+  const TaskState& task = stage->tasks.at(id.partition);
+  return task.Runs(id.serial) && !task.speculated && task.commit_granted == 0;
+}
+
 bool DagScheduler::MayCommit(const TaskAttemptId& id) {
   const auto it = stages_.find(id.stage);
   if (it == stages_.end()) return false;
   const auto task = it->second.tasks.find(id.partition);
-  if (task == it->second.tasks.end() || task->second.phase != Phase::kRunning ||
-      task->second.running_serial != id.serial) {
-    return false;
-  }
+  if (task == it->second.tasks.end() || !task->second.Runs(id.serial)) return false;
   if (task->second.commit_granted == 0) task->second.commit_granted = id.serial;
   return task->second.commit_granted == id.serial;
 }
@@ -440,7 +442,25 @@ void DagScheduler::EndAttempt(StageId id, StageState& stage, int partition, Task
   with_idle_.insert(id);
   stage.at_barrier.erase(partition);
   task.running_serial = 0;
+  task.rival_serial = 0;
   task.commit_granted = 0;
+}
+
+void DagScheduler::EndOneAttempt(StageState& stage, TaskState& task, const TaskOutcome& outcome) {
+  const TaskAttemptId& id = outcome.id;
+  if (task.rival_serial != 0) {
+    if (task.running_serial == id.serial) {
+      task.running_serial = task.rival_serial;
+      task.runner = task.rival_runner;
+    }
+    task.rival_serial = 0;
+    if (task.commit_granted == id.serial) task.commit_granted = 0;
+    if (outcome.end != TaskEnd::kSucceeded) return;
+    losers_.emplace_back(task.runner,
+                         TaskAttemptId{id.stage, id.partition, 0, task.running_serial});
+    CountKill(id.stage, stage);
+  }
+  EndAttempt(id.stage, stage, id.partition, task);
 }
 
 bool DagScheduler::TaskEnded(RunnerId runner, const std::string& runner_name, TaskOutcome outcome,
@@ -450,12 +470,9 @@ bool DagScheduler::TaskEnded(RunnerId runner, const std::string& runner_name, Ta
   if (it == stages_.end()) return false;
   StageState& stage = it->second;
   const auto found = stage.tasks.find(outcome.id.partition);
-  if (found == stage.tasks.end() || found->second.running_serial != outcome.id.serial ||
-      found->second.phase != Phase::kRunning) {
-    return false;
-  }
+  if (found == stage.tasks.end() || !found->second.Runs(outcome.id.serial)) return false;
   TaskState& task = found->second;
-  EndAttempt(it->first, stage, outcome.id.partition, task);
+  EndOneAttempt(stage, task, outcome);
   Count(it->first, stage, stage.reduces() ? counter::kMillisReduces : counter::kMillisMaps,
         outcome.run_ms);
   switch (outcome.end) {
@@ -470,9 +487,11 @@ bool DagScheduler::TaskEnded(RunnerId runner, const std::string& runner_name, Ta
       break;
     case TaskEnd::kKilled:
     case TaskEnd::kDenied:
-    case TaskEnd::kNotBegun:
-      Count(it->first, stage, counter::kKilledTasks);
-      Count(it->first, stage, stage.reduces() ? counter::kKilledReduces : counter::kKilledMaps);
+      CountKill(it->first, stage);
+      break;
+    case TaskEnd::kNotBegun:  // It was no attempt.
+      if (task.phase == Phase::kIdle) --task.attempts;
+      CountLaunch(it->first, stage, -1);
       break;
   }
   return true;
@@ -492,11 +511,16 @@ void DagScheduler::Succeeded(StageId id, StageState& stage, RunnerId runner, Tas
     }
   }
   stage.SetPhase(outcome.id.partition, task, Phase::kDone);
+  ++stage.detail.succeeded;
+  stage.detail.busy_ms += outcome.run_ms;
+  if (task.counted) ++stage.detail.recomputed;
+  if (!task.counted && stage.plan->shuffle_map) stage.skew.Add(*outcome.map_output);
   if (stage.complete()) {
     stage.report.finish_ms = now_ms;
     if (stage.job.has_value()) {
       may_be_over_.insert(*stage.job);
     } else {
+      JudgeSkew(stage);
       inputs_changed_ = true;
     }
   }
@@ -578,6 +602,7 @@ void DagScheduler::MakeIdle(const std::vector<MapOutputs::Lost>& outputs, bool a
     StageState& stage = stages_.at(id);
     TaskState& task = stage.tasks.at(output.map_index);
     if (again) task.counted = false;
+    if (again) stage.skew = {};
     if (task.phase == Phase::kDone) stage.SetPhase(output.map_index, task, Phase::kIdle);
   }
   if (!outputs.empty()) inputs_changed_ = true;
@@ -611,11 +636,13 @@ std::optional<StageId> DagScheduler::ForgetShuffle(ShuffleId shuffle) {
 
 void DagScheduler::CacheChanged(RunnerId runner, const CachedChange& change) {
   cache_.Apply(runner, change);
+  if (const auto node = lineage_->Find(change.node)) cache_history_.Apply(*node, runner, change);
   inputs_changed_ = true;
 }
 
 void DagScheduler::ForgetCached(LineageId node) {
   cache_.Forget(node);
+  cache_history_.Release(node);
   inputs_changed_ = true;
 }
 
@@ -628,6 +655,8 @@ void DagScheduler::RunnerLost(RunnerId runner, const std::string& host, const st
     for (const auto& [partition, task] : stage->second.tasks) {
       if (task.phase == Phase::kRunning && task.runner == runner) {
         ended.push_back({id, partition, task.attempts - 1, task.running_serial});
+      } else if (task.rival_serial != 0 && task.rival_runner == runner) {
+        ended.push_back({id, partition, task.attempts - 2, task.rival_serial});
       }
     }
   }
@@ -640,6 +669,7 @@ void DagScheduler::RunnerLost(RunnerId runner, const std::string& host, const st
   }
   NoteLost(outputs_.LoseRunner(runner));
   cache_.LoseRunner(runner);
+  cache_history_.LoseRunner(runner);
   inputs_changed_ = true;
 }
 

@@ -30,8 +30,10 @@
 #include <vector>
 
 #include "common/base/status.h"
+#include "mapreduce/engine/driver/cache_history.h"
 #include "mapreduce/engine/driver/cache_locations.h"
 #include "mapreduce/engine/driver/map_outputs.h"
+#include "mapreduce/engine/driver/shuffle_skew.h"
 #include "mapreduce/engine/driver/task_scheduler.h"
 #include "mapreduce/engine/plan/engine.h"
 #include "mapreduce/engine/plan/job_protocol.h"
@@ -51,6 +53,8 @@ struct DagSchedulerOptions {
   // Of what the tasks of one job return to the program: more would end the driver.
   int64_t max_result_bytes = std::numeric_limits<int64_t>::max();
   std::string result_limit_key = "yarn.app.mapreduce.am.resource.mb";  // What the user can raise.
+  bool speculate_maps = false;
+  bool speculate_reduces = false;
 };
 
 // What Advance() found to do.
@@ -85,6 +89,14 @@ struct TaskState {
   int64_t running_serial = 0;
   RunnerId runner;             // where it runs
   int64_t commit_granted = 0;  // serial of the attempt that may commit; 0: none yet
+  bool speculated = false;     // A task gets one speculative attempt at most.
+  // While two attempts run, these name the other one.
+  int64_t rival_serial = 0;
+  RunnerId rival_runner;
+
+  bool Runs(int64_t serial) const {
+    return serial != 0 && (serial == running_serial || serial == rival_serial);
+  }
 };
 
 struct StageState {
@@ -101,6 +113,8 @@ struct StageState {
   std::map<int, std::string>
       at_barrier;  // The messages of the tasks that wait there, by partition.
   StageReport report;
+  StageDetail detail;  // DetailOf adds the bytes.
+  ShuffleSkew skew;
 
   void AddTask(int partition);
   void SetPhase(int partition, TaskState& task, TaskState::Phase phase);
@@ -126,6 +140,13 @@ class DagScheduler {
   // A waiting task was given a slot. Its spec, with the splits and map outputs as they are now.
   TaskSpec Start(const Assignment& assignment);
   bool MayCommit(const TaskAttemptId& id);
+  // Returns the bytes that a task reads if it may share a slot with others: it reads nothing but
+  // shuffles, has not been tried before, and has no barrier.
+  std::optional<int64_t> SharableBytes(StageId stage, int partition) const;
+  // Whether a second attempt may run beside this one, should it be slow.
+  bool MaySpeculate(const TaskAttemptId& id) const;
+  // Adds to one of the engine's own counters. Unknown stages are ignored.
+  void CountOwn(StageId id, std::string_view name);
 
   // Advance answers when all tasks of the stage have come.
   void ArriveAtBarrier(AtBarrier arrival);
@@ -159,6 +180,8 @@ class DagScheduler {
   const Counters& counters() const { return counters_; }
   // Progress, and the last stages in order of their ids, ended ones too.
   void FillStages(ProgramStatus* status) const;
+  // Adds the cached nodes, and the details of `stages`, which FillStages has just returned.
+  void FillDetail(const std::vector<StageStatus>& stages, ProgramDetail* detail) const;
   // Returns the stages that run, or have run, for a job that is not finished.
   std::vector<StageStatus> StagesOf(JobNumber number) const;
 
@@ -202,6 +225,11 @@ class DagScheduler {
   bool FinishIfOver(JobNumber number, Job& job, int64_t now_ms, DagChanges* changes);
   JobResult ResultOf(JobNumber number, Job& job, int64_t now_ms) const;
   void EndAttempt(StageId id, StageState& stage, int partition, TaskState& task);
+  // Ends one of the task's attempts. If two run, a success kills the other; else that one goes on.
+  void EndOneAttempt(StageState& stage, TaskState& task, const TaskOutcome& outcome);
+  void CountLaunch(StageId id, StageState& stage, int amount);
+  void CountKill(StageId id, StageState& stage);
+  void JudgeSkew(StageState& stage) const;
   void Succeeded(StageId id, StageState& stage, RunnerId runner, TaskOutcome& outcome,
                  int64_t now_ms);
   void TakeResult(JobNumber number, Job& job, TaskOutcome& outcome);
@@ -212,8 +240,12 @@ class DagScheduler {
   // Their tasks are idle again. `again`: their counters count once more when they are done.
   void MakeIdle(const std::vector<MapOutputs::Lost>& outputs, bool again);
   int NoteLost(const std::vector<MapOutputs::Lost>& outputs);
-  void Count(StageId id, StageState& stage, std::string_view name, int64_t amount = 1);
+  void Count(StageId id, StageState& stage, std::string_view name, int64_t amount = 1,
+             std::string_view group = counter::kJobGroup);
   StageStatus StatusOf(const StageState& stage) const;
+  StageDetail DetailOf(const StageState& stage) const;
+  // Returns a map stage's partition sizes. They stay known when its outputs have gone.
+  const std::vector<int64_t>& ShownBytes(const StageState& stage) const;
   // The stage goes; what reports say of it stays for a while.
   void Retire(StageId id);
 
@@ -225,6 +257,8 @@ class DagScheduler {
   std::map<JobNumber, Job> jobs_;  // not finished
   MapOutputs outputs_;
   CacheLocations cache_;
+  CacheHistory cache_history_;
+  std::vector<std::pair<RunnerId, TaskAttemptId>> losers_;  // The next Advance kills them.
   Counters counters_;
 
   int slots_ = 0;
@@ -234,8 +268,8 @@ class DagScheduler {
   std::set<StageId> with_idle_;  // have idle tasks since the last Advance
   std::set<StageId> active_;     // are wanted, or have waiting or running tasks
 
-  std::map<StageId, StageStatus> retired_;  // the last ones
-  int64_t tasks_ = 0;                       // of all stages there were
+  std::map<StageId, std::pair<StageStatus, StageDetail>> retired_;  // the last ones
+  int64_t tasks_ = 0;                                               // of all stages there were
   int64_t retired_tasks_ = 0;
   int32_t last_stage_ = 0;
   int64_t last_serial_ = 0;

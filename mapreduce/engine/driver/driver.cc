@@ -16,6 +16,12 @@ DagSchedulerOptions WithMode(DagSchedulerOptions options, JobMode mode) {
   return options;
 }
 
+AttemptState StateAfter(TaskEnd end) {
+  if (end == TaskEnd::kSucceeded) return AttemptState::kSucceeded;
+  const bool failed = end == TaskEnd::kFailed || end == TaskEnd::kFetchFailed;
+  return failed ? AttemptState::kFailed : AttemptState::kKilled;
+}
+
 }  // namespace
 
 Driver::Driver(DriverOptions options, std::shared_ptr<FileSystem> file_system,
@@ -150,6 +156,7 @@ void Driver::Await(JobNumber number, const JobRequest& request, const Waiter& wa
       if (!waiter.over) job_over_.WaitFor(mu_, kWatchEvery);
       if (waiter.over) return;
       stages = dag_.StagesOf(number);
+      LeaveOutFollowersLocked(&stages);
     }
     verdict = request.watch(stages);
   }
@@ -215,6 +222,7 @@ void Driver::AssignLocked() {
     given.insert(assignment.runner);
   }
   for (const RunnerId id : given) EmptyOutboxLocked(runners_.at(id));
+  if (followers_given_ && tasks_.HasFreeSlot()) TakeBackFollowersLocked();
 }
 
 void Driver::EmptyOutboxLocked(RunnerState& runner) {
@@ -228,8 +236,12 @@ void Driver::SendLocked(RunnerState& runner, ToRunner message) {
 
 void Driver::LaunchLocked(const Assignment& assignment) {
   RunnerState& runner = runners_.at(assignment.runner);
+  const std::vector<int> followers = TakeFollowersLocked(assignment);
   TaskSpec spec = dag_.Start(assignment);
-  runner.running[spec.id.serial] = spec.id;
+  for (const int partition : followers) {
+    spec.followers.push_back(dag_.Start({assignment.stage, partition, assignment.runner}));
+  }
+  runner.running.Add(spec, assignment.speculative, clock_->Now());
   if (runner.plans.insert(assignment.stage).second) {
     runner.outbox.emplace_back(dag_.FindStage(assignment.stage)->plan);
   }
@@ -370,18 +382,23 @@ void Driver::TallyLocked(const std::string& host, const TaskOutcome& outcome) {
 }
 
 void Driver::EndedLocked(RunnerId id, RunnerState& runner, TaskOutcome outcome) {
-  const auto running = runner.running.find(outcome.id.serial);
-  if (running == runner.running.end()) {  // given up meanwhile
+  const auto ended = runner.running.End(outcome.id.serial, clock_->Now());
+  if (!ended.has_value()) {  // given up meanwhile
     for (const CachedChange& change : outcome.cached) dag_.CacheChanged(id, change);
     return;
   }
-  runner.running.erase(running);
   runner.idle_since = clock_->Now();
   NotePeakLocked(runner, outcome.runner_memory_peak_bytes);
   const Duration took = std::chrono::milliseconds(outcome.run_ms);
   const bool succeeded = outcome.end == TaskEnd::kSucceeded;
-  TallyLocked(runner.hello.host, outcome);
-  tasks_.TaskEnded(outcome.id.stage, id, succeeded ? &took : nullptr);
+  if (outcome.end != TaskEnd::kNotBegun) {
+    TallyLocked(runner.hello.host, outcome);
+    ended_attempts_.Add(DetailOf(runner, ended->attempt, StateAfter(outcome.end), outcome.message));
+  }
+  if (succeeded && ended->attempt.slot != outcome.id.serial) {
+    dag_.CountOwn(outcome.id.stage, counter::kSharedPartitions);
+  }
+  if (ended->frees_slot) tasks_.TaskEnded(outcome.id.stage, id, succeeded ? &took : nullptr);
   if (outcome.end == TaskEnd::kFailed) {
     // A barrier stage may need every slot, so it avoids no runner.
     const StageState* stage = dag_.FindStage(outcome.id.stage);
@@ -408,6 +425,7 @@ void Driver::HeartbeatLocked(RunnerId id, RunnerState& runner, const RunnerHeart
   runner.status.memory_used_bytes = beat.memory_used_bytes;
   NotePeakLocked(runner, beat.memory_peak_bytes);
   for (const CachedChange& change : beat.cached) dag_.CacheChanged(id, change);
+  for (const auto& task : beat.running) runner.running.SetProgress(task.id.serial, task.fraction);
   SendLocked(runner, HeartbeatAnswer{});
 }
 
@@ -439,24 +457,35 @@ void Driver::LoseLocked(RunnerId id, const std::string& why, bool counts) {
   const auto it = runners_.find(id);
   if (it == runners_.end()) return;
   LOG_WARN("runner lost id={} host={} tasks={}: {}", id, it->second.hello.host,
-           it->second.running.size(), why);
+           it->second.running.AtWork().size(), why);
   SendLocked(it->second, RunnerStop{});
-  tasks_.RemoveRunner(id);
-  dag_.RunnerLost(id, it->second.hello.host, "its runner was lost: " + why, counts,
-                  clock_->WallMillis());
+  GiveUpLocked(id, it->second, "its runner was lost: " + why, counts);
   runners_.erase(it);
   AdvanceLocked();
 }
 
+void Driver::GiveUpLocked(RunnerId id, RunnerState& runner, const std::string& why, bool counts) {
+  const RunningAttempts running = std::exchange(runner.running, {});
+  const int64_t now_ms = clock_->WallMillis();
+  for (const RunningAttempt& attempt : running.AtWork()) {
+    runner.given_up.push_back(attempt.id);
+    ended_attempts_.Add(
+        DetailOf(runner, attempt, counts ? AttemptState::kFailed : AttemptState::kKilled, why));
+  }
+  // A follower that waited is not to blame for a crash.
+  for (const RunningAttempt& follower : running.Waiting()) {
+    runner.given_up.push_back(follower.id);
+    dag_.TaskEnded(id, runner.hello.host, {follower.id, TaskEnd::kKilled}, now_ms);
+  }
+  tasks_.RemoveRunner(id);
+  dag_.RunnerLost(id, runner.hello.host, why, counts, now_ms);
+}
+
 void Driver::SilentLocked(RunnerId id, RunnerState& runner) {
   LOG_WARN("runner is silent id={} host={} tasks={}: they run elsewhere", id, runner.hello.host,
-           runner.running.size());
+           runner.running.AtWork().size());
   runner.silent = true;
-  for (const auto& [serial, attempt] : runner.running) runner.given_up.push_back(attempt);
-  runner.running.clear();
-  tasks_.RemoveRunner(id);
-  dag_.RunnerLost(id, runner.hello.host, "its runner was silent", /*counts=*/false,
-                  clock_->WallMillis());
+  GiveUpLocked(id, runner, "its runner was silent", /*counts=*/false);
   AdvanceLocked();
 }
 
@@ -590,18 +619,7 @@ void Driver::Tick() {
   // Had it crashed, its container would have told by now: its host stands still or is gone.
   for (const RunnerId id : gone) LoseLocked(id, "its connection broke", /*counts=*/false);
   if (tasks_.waiting() > 0) AssignLocked();
-}
-
-ProgramStatus Driver::Snapshot() const {
-  MutexLock lock(mu_);
-  ProgramStatus status = program_;
-  status.counters.Merge(dag_.counters());
-  dag_.FillStages(&status);
-  for (const auto& [id, runner] : runners_) {
-    status.runners.push_back(runner.status);
-    status.runners.back().running = static_cast<int>(runner.running.size());
-  }
-  return status;
+  if (tasks_.waiting() == 0) SpeculateLocked();
 }
 
 }  // namespace tusk::mapreduce

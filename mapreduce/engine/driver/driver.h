@@ -24,8 +24,10 @@
 #include "common/base/clock.h"
 #include "common/concurrent/mutex.h"
 #include "common/concurrent/timer.h"
+#include "mapreduce/engine/driver/attempt_log.h"
 #include "mapreduce/engine/driver/dag_scheduler.h"
 #include "mapreduce/engine/driver/program_log.h"
+#include "mapreduce/engine/driver/running_attempts.h"
 #include "mapreduce/engine/driver/task_scheduler.h"
 #include "mapreduce/engine/plan/engine.h"
 #include "mapreduce/engine/plan/job_protocol.h"
@@ -49,6 +51,7 @@ struct DriverOptions {
   std::string local_directory = ".";           // for output that its followers have not taken yet
   // What a runner must have, as RegisteredModules() of the driver; a test may leave it empty.
   std::vector<CodeModule> modules;
+  bool python = false;  // ProgramDetail::python
 };
 
 class Driver final : public Engine {
@@ -77,6 +80,7 @@ class Driver final : public Engine {
   void Print(std::string_view text) override { log_.Append(text); }
   std::shared_ptr<Engine> Hold(LineageId node) override;
   void SetStorage(LineageId node, StorageLevel storage) override EXCLUDES(mu_);
+  std::string page_url() const override EXCLUDES(mu_);
 
   // A runner was asked for and will come to `host`: tasks with data there wait for it a little.
   void ExpectRunner(const std::string& container, const std::string& host) EXCLUDES(mu_);
@@ -108,7 +112,9 @@ class Driver final : public Engine {
 
   // What followers see.
   ProgramLog& log() { return log_; }
-  ProgramStatus Snapshot() const EXCLUDES(mu_);
+  // `detail`, if given, is filled at the same moment.
+  ProgramStatus Snapshot(ProgramDetail* detail = nullptr) const EXCLUDES(mu_);
+  void SetPageUrl(std::string url) EXCLUDES(mu_);
   // Why the last failed job failed; empty: none has.
   std::string last_failure() const EXCLUDES(mu_);
   // The program has ended: its state, diagnostics, exit code and end are those of `last`.
@@ -125,11 +131,11 @@ class Driver final : public Engine {
     TimePoint last_heard;
     TimePoint idle_since;
     std::optional<TimePoint> disconnected;
-    bool silent = false;                       // has no tasks and gets none
-    std::vector<TaskAttemptId> given_up;       // ran there when it fell silent
-    std::map<int64_t, TaskAttemptId> running;  // by serial
-    std::set<StageId> plans;                   // that it has
-    std::vector<ToRunner> outbox;              // goes with the next message, as one parcel
+    bool silent = false;                  // has no tasks and gets none
+    std::vector<TaskAttemptId> given_up;  // ran there when it fell silent
+    RunningAttempts running;
+    std::set<StageId> plans;       // that it has
+    std::vector<ToRunner> outbox;  // goes with the next message, as one parcel
     RunnerStatus status;
   };
   struct Waiter {
@@ -144,6 +150,18 @@ class Driver final : public Engine {
   void AssignLocked() REQUIRES(mu_);
   void DropStageLocked(StageId stage) REQUIRES(mu_);
   void LaunchLocked(const Assignment& assignment) REQUIRES(mu_);
+  // These three are in slot_use.cc.
+  std::vector<int> TakeFollowersLocked(const Assignment& first) REQUIRES(mu_);
+  void TakeBackFollowersLocked() REQUIRES(mu_);
+  void SpeculateLocked() REQUIRES(mu_);
+  // These three are in driver_status.cc.
+  AttemptDetail DetailOf(const RunnerState& runner, const RunningAttempt& attempt,
+                         AttemptState state, const std::string& message = "") const;
+  void LeaveOutFollowersLocked(std::vector<StageStatus>* stages) const REQUIRES(mu_);
+  int64_t MillisLeftLocked() const REQUIRES(mu_);
+  // Ends all attempts of a runner, and strikes off what it held.
+  void GiveUpLocked(RunnerId id, RunnerState& runner, const std::string& why, bool counts)
+      REQUIRES(mu_);
   void LoseLocked(RunnerId runner, const std::string& why, bool counts) REQUIRES(mu_);
   void SilentLocked(RunnerId id, RunnerState& runner) REQUIRES(mu_);
   void SpeaksAgainLocked(RunnerId id, RunnerState& runner) REQUIRES(mu_);
@@ -189,6 +207,8 @@ class Driver final : public Engine {
   Status stopped_ GUARDED_BY(mu_);  // not ok: no job begins any more
   std::string last_failure_ GUARDED_BY(mu_);
   ProgramStatus program_ GUARDED_BY(mu_);  // without stages and runners
+  AttemptLog ended_attempts_ GUARDED_BY(mu_);
+  bool followers_given_ GUARDED_BY(mu_) = false;  // Some have gone out since the last take-back.
   int expected_slots_ GUARDED_BY(mu_) = 0;
   int32_t last_shuffle_ GUARDED_BY(mu_) = 0;
   int32_t last_job_ GUARDED_BY(mu_) = 0;

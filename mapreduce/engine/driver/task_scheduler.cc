@@ -246,6 +246,38 @@ std::vector<Assignment> TaskScheduler::Assign(TimePoint now) {
   return out;
 }
 
+std::vector<int> TaskScheduler::TakeFollowers(const Assignment& first, int all_slots,
+                                              const std::function<bool(int)>& fits) {
+  Stage& stage = stages_.at(first.stage);
+  const size_t most = stage.anywhere.size() / (2 * static_cast<size_t>(all_slots));
+  std::vector<int> followers;
+  if (most == 0 || !fits(first.partition)) return followers;
+  while (followers.size() < most && fits(*stage.anywhere.begin())) {
+    followers.push_back(*stage.anywhere.begin());
+    Unindex(first.stage, stage, followers.back());
+  }
+  return followers;
+}
+
+std::optional<RunnerId> TaskScheduler::TakeSlotBeside(RunnerId slow, StageId stage, int partition) {
+  const auto beside = runners_.find(slow);
+  if (beside == runners_.end()) return std::nullopt;
+  std::optional<RunnerId> chosen;
+  for (const auto& [id, runner] : runners_) {
+    if (id == slow || runner.running >= runner.slots) continue;
+    if (BadFor(stages_.at(stage), partition, id)) continue;
+    chosen = id;
+    if (runner.host != beside->second.host) break;
+  }
+  if (chosen.has_value()) ++runners_.at(*chosen).running;
+  return chosen;
+}
+
+bool TaskScheduler::HasFreeSlot() const {
+  return std::ranges::any_of(
+      runners_, [](const auto& runner) { return runner.second.running < runner.second.slots; });
+}
+
 int TaskScheduler::slots() const {
   int count = 0;
   for (const auto& [id, runner] : runners_) count += runner.slots;

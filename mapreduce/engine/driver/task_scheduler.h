@@ -14,7 +14,9 @@
 // Threads: not thread-safe; the driver's lock guards it. Time is handed in.
 #pragma once
 
+#include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -36,6 +38,7 @@ struct Assignment {
   RunnerId runner;
   Locality locality = Locality::kAny;
   bool had_preference = false;
+  bool speculative = false;  // The task is running already, on another runner.
 };
 
 struct TaskSchedulerOptions {
@@ -68,6 +71,14 @@ class TaskScheduler {
 
   // Gives waiting tasks to free slots; each is running from then on.
   std::vector<Assignment> Assign(TimePoint now);
+
+  // Takes waiting tasks that shall follow `first` in its slot, as long as `fits` agrees to each.
+  // It leaves enough for each of `all_slots` to get as many twice over.
+  std::vector<int> TakeFollowers(const Assignment& first, int all_slots,
+                                 const std::function<bool(int partition)>& fits);
+  // Takes a free slot of another runner than `slow`, on another host if it can.
+  std::optional<RunnerId> TakeSlotBeside(RunnerId slow, StageId stage, int partition);
+  bool HasFreeSlot() const;
 
   int waiting() const { return waiting_; }
   int slots() const;

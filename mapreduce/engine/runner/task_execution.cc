@@ -2,6 +2,7 @@
 
 #include <time.h>
 
+#include <algorithm>
 #include <exception>
 #include <filesystem>
 
@@ -13,12 +14,20 @@ namespace tusk::mapreduce {
 namespace {
 
 constexpr size_t kNoteBytes = 4096;
+constexpr size_t kMostNotedKeys = 64;
 
 int64_t ThreadCpuMillis() {
   timespec now{};
   clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
   return now.tv_sec * 1000 + now.tv_nsec / 1'000'000;
 }
+
+class NoRecords final : public ShuffleSource {
+ public:
+  StatusOr<bool> Next(std::string_view* /*key*/, std::string_view* /*value*/) override {
+    return false;
+  }
+};
 
 }  // namespace
 
@@ -65,6 +74,9 @@ class StageInputs final : public Inputs {
       task_->NoteFetchFailure({from->shuffle_id, -1, {}, "", false, message});
       return UnavailableError(message);
     }
+    // Thousands of partitions may be empty, and a scratch directory would be most of their cost.
+    if (read->segments.empty())
+      return std::unique_ptr<ShuffleSource>(std::make_unique<NoRecords>());
     ASSIGN_OR_RETURN(const ShuffleAttempt attempt, task_->NewShuffleAttempt());
     return task_->host_->shuffle_service().OpenReader(
         attempt, *read, options,
@@ -117,6 +129,7 @@ TaskOutcome TaskExecution::Run() {
   if (status.ok()) {
     outcome_.end = TaskEnd::kSucceeded;
     outcome_.fetch_failure.reset();
+    if (outcome_.map_output && !noted_keys_.empty()) outcome_.map_output->hot_keys = noted_keys_;
     return std::move(outcome_);
   }
   outcome_.map_output.reset();
@@ -228,6 +241,12 @@ StatusOr<std::shared_ptr<const std::string>> TaskExecution::Broadcast(BroadcastI
 
 StatusOr<std::vector<std::string>> TaskExecution::AllGather(std::string message) {
   return host_->WaitAtBarrier({spec_.id, {std::move(message)}}, [this] { return Check(); });
+}
+
+void TaskExecution::NoteHotKey(int partition, std::string text, int64_t records) {
+  noted_keys_.push_back({partition, text.substr(0, kNoteBytes), records});
+  if (noted_keys_.size() <= kMostNotedKeys) return;
+  noted_keys_.erase(std::ranges::min_element(noted_keys_, {}, &HotKey::records));
 }
 
 const ShuffleInput* TaskExecution::FindRead(LineageId node, int input, int partition) const {

@@ -82,6 +82,7 @@ class TaskExecution final : public TaskContext {
   std::string_view properties() const override { return spec_.properties; }
   int64_t child_memory() const override { return host_->child_memory(); }
   StatusOr<std::vector<std::string>> AllGather(std::string message) override;
+  void NoteHotKey(int partition, std::string text, int64_t records) override;
 
   // For how long the user's code has made no step; asked again and again. `again`: it could not.
   Duration StandsStill(TimePoint now, bool again) EXCLUDES(mu_);
@@ -105,6 +106,7 @@ class TaskExecution final : public TaskContext {
   TaskHost* const host_;
 
   TaskOutcome outcome_;
+  std::vector<HotKey> noted_keys_;
   std::string scratch_;
   bool output_opened_ = false;
   bool denied_ = false;

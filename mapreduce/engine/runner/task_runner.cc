@@ -1,6 +1,7 @@
 #include "mapreduce/engine/runner/task_runner.h"
 
 #include <charconv>
+#include <utility>
 
 #include "common/base/log.h"
 #include "mapreduce/engine/plan/local_directories.h"
@@ -79,6 +80,7 @@ void TaskRunner::Receive(ToRunner message) {
                  },
                  [&](TaskSpec& spec) { Launch(std::move(spec)); },
                  [&](TaskKill& kill) {
+                   if (kill.unless_begun) return GiveBack(kill.id);
                    MutexLock lock(mu_);
                    const auto it = running_.find(kill.id.serial);
                    if (it != running_.end()) it->second->Kill();
@@ -111,28 +113,57 @@ void TaskRunner::Receive(ToRunner message) {
              message);
 }
 
-void TaskRunner::Launch(TaskSpec spec) {
-  std::shared_ptr<TaskExecution> task;
+void TaskRunner::Launch(TaskSpec first) {
+  std::vector<TaskSpec> specs = std::exchange(first.followers, {});
+  specs.insert(specs.begin(), std::move(first));
+  std::vector<std::shared_ptr<TaskExecution>> tasks;
   {
     MutexLock lock(mu_);
-    const auto plan = plans_.find(spec.id.stage);
+    const auto plan = plans_.find(specs.front().id.stage);
     if (stopping_) return;
-    if (plan != plans_.end()) {
-      task = std::make_shared<TaskExecution>(plan->second, std::move(spec), this);
-      running_[task->attempt().serial] = task;
+    for (size_t i = 0; i < specs.size() && plan != plans_.end(); ++i) {
+      const int64_t serial = specs[i].id.serial;
+      tasks.push_back(std::make_shared<TaskExecution>(plan->second, std::move(specs[i]), this));
+      running_[serial] = tasks.back();
+      if (i > 0) followers_.insert(serial);
     }
   }
-  if (task == nullptr) {
-    TaskOutcome outcome;
-    outcome.id = spec.id;
-    outcome.message = "the runner was never told about this stage";
-    parts_.driver->Send(std::move(outcome));
-    return;
+  if (!tasks.empty())
+    return parts_.executor->Post(guard_.Wrap([this, tasks] { RunInTurn(tasks); }));
+  for (const TaskSpec& spec : specs) {
+    parts_.driver->Send(
+        TaskOutcome{.id = spec.id, .message = "the runner was never told about this stage"});
   }
-  parts_.executor->Post(guard_.Wrap([this, task] { RunTask(task); }));
 }
 
-void TaskRunner::RunTask(const std::shared_ptr<TaskExecution>& task) {
+// After a failure the rest goes back to the driver: it may be about to meet the same dead server.
+void TaskRunner::RunInTurn(const std::vector<std::shared_ptr<TaskExecution>>& tasks) {
+  bool going = RunTask(tasks.front());
+  for (size_t i = 1; i < tasks.size(); ++i) {
+    if (!going) {
+      GiveBack(tasks[i]->attempt());
+    } else if (ClaimFollower(tasks[i]->attempt().serial)) {
+      going = RunTask(tasks[i]);
+    }
+  }
+}
+
+bool TaskRunner::ClaimFollower(int64_t serial) {
+  MutexLock lock(mu_);
+  return followers_.erase(serial) > 0;
+}
+
+void TaskRunner::GiveBack(const TaskAttemptId& follower) {
+  if (!ClaimFollower(follower.serial)) return;
+  {
+    MutexLock lock(mu_);
+    running_.erase(follower.serial);
+  }
+  parts_.driver->Send(TaskOutcome{.id = follower, .end = TaskEnd::kNotBegun});
+  LeaveIfDone();
+}
+
+bool TaskRunner::RunTask(const std::shared_ptr<TaskExecution>& task) {
   TaskOutcome outcome = task->Run();
   outcome.cached = parts_.blocks->TakeChanges();
   if (options_.measure_memory) outcome.runner_memory_peak_bytes = PeakResidentBytes();
@@ -142,8 +173,10 @@ void TaskRunner::RunTask(const std::shared_ptr<TaskExecution>& task) {
     commit_answers_.erase(outcome.id.serial);
     barrier_answers_.erase(outcome.id.serial);
   }
+  const bool succeeded = outcome.end == TaskEnd::kSucceeded;
   parts_.driver->Send(std::move(outcome));
   LeaveIfDone();
+  return succeeded;
 }
 
 void TaskRunner::Drop(const DropNews& news) {
@@ -199,6 +232,7 @@ void TaskRunner::GiveUp(const std::vector<std::shared_ptr<TaskExecution>>& stuck
   {
     MutexLock lock(mu_);
     timeout = task_timeout_;
+    followers_.clear();
     running_.clear();  // the others run elsewhere, and do not count as failed
   }
   for (const auto& task : stuck) {

@@ -15,6 +15,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -84,8 +85,14 @@ class TaskRunner final : public TaskHost {
   int64_t child_memory() const override { return options_.child_memory; }
 
  private:
-  void Launch(TaskSpec spec) EXCLUDES(mu_);
-  void RunTask(const std::shared_ptr<TaskExecution>& task) EXCLUDES(mu_);
+  void Launch(TaskSpec first) EXCLUDES(mu_);
+  // Runs a task and then its followers.
+  void RunInTurn(const std::vector<std::shared_ptr<TaskExecution>>& tasks) EXCLUDES(mu_);
+  // Returns true if the attempt has succeeded.
+  bool RunTask(const std::shared_ptr<TaskExecution>& task) EXCLUDES(mu_);
+  // Returns true once for each follower: to whoever runs it or gives it back.
+  bool ClaimFollower(int64_t serial) EXCLUDES(mu_);
+  void GiveBack(const TaskAttemptId& follower) EXCLUDES(mu_);
   void Drop(const DropNews& news) EXCLUDES(mu_);
   void Beat() EXCLUDES(mu_);
   void Measure();
@@ -105,6 +112,7 @@ class TaskRunner final : public TaskHost {
   Duration task_timeout_ GUARDED_BY(mu_) = Duration(0);  // 0: none
   std::map<StageId, std::shared_ptr<const StagePlan>> plans_ GUARDED_BY(mu_);
   std::map<int64_t, std::shared_ptr<TaskExecution>> running_ GUARDED_BY(mu_);  // by serial
+  std::set<int64_t> followers_ GUARDED_BY(mu_);  // Those of running_ that wait for their turn.
   std::map<int64_t, bool> commit_answers_ GUARDED_BY(mu_);
   std::map<int64_t, std::vector<std::string>> barrier_answers_ GUARDED_BY(mu_);
   // Null: asked for. Values stay until the driver drops them.

@@ -10,7 +10,7 @@ tusk_library(
        map_output_store.cc
        fetcher.cc
        partition_server.cc
-       shuffle_service.cc
+       key_sampler.cc shuffle_service.cc
   DEPS mapreduce_plan
        common_base
        common_io
@@ -21,6 +21,6 @@ tusk_library(
        xxhash)
 tusk_test(
   mapreduce_shuffle_test
-  SRCS shuffle_test.cc shuffle_service_test.cc
+  SRCS shuffle_test.cc key_sampler_test.cc shuffle_service_test.cc
   DEPS mapreduce_shuffle common_testing
   LABELS unit)

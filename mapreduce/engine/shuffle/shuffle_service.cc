@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "common/base/log.h"
+#include "mapreduce/engine/shuffle/key_sampler.h"
 #include "mapreduce/engine/shuffle/merge_rounds.h"
 #include "mapreduce/engine/shuffle/shuffle_writer.h"
 
@@ -46,18 +47,21 @@ int64_t ReserveBuffer(MemoryShare* share, int64_t wanted) {
 class RunnerShuffleService::Sink final : public ShuffleSink {
  public:
   Sink(const RunnerShuffleService* service, ShuffleAttempt attempt, ShuffleId shuffle,
-       ShuffleWriterOptions writer, std::unique_ptr<MemoryShare> share)
+       ShuffleWriterOptions writer, std::unique_ptr<MemoryShare> share,
+       KeySampler::KeyText key_text)
       : service_(service),
         attempt_(std::move(attempt)),
         shuffle_(shuffle),
         name_(writer.name),
         file_(writer.directory + "/" + writer.name),
         share_(std::move(share)),
-        writer_(std::move(writer)) {}
+        writer_(std::move(writer)),
+        sampler_(std::move(key_text)) {}
 
   Status Add(int partition, std::string_view key, std::string_view value) override {
     if ((++added_ & 4095) == 0) RETURN_IF_ERROR(attempt_.check());
     if (in_memory() && !MakeRoom(key.size() + value.size())) RETURN_IF_ERROR(writer_.Spill());
+    sampler_.Add(partition, key);
     return writer_.Add(partition, key, value);
   }
 
@@ -81,6 +85,8 @@ class RunnerShuffleService::Sink final : public ShuffleSink {
       }
     }
     for (const SegmentIndex& segment : index) output.partition_bytes.push_back(segment.length);
+    if (sampler_.active()) output.records = static_cast<int64_t>(added_);
+    output.hot_keys = sampler_.HotKeys(output.records);
     Count(index);
     return output;
   }
@@ -119,6 +125,7 @@ class RunnerShuffleService::Sink final : public ShuffleSink {
   const std::string file_;
   const std::unique_ptr<MemoryShare> share_;
   ShuffleWriter writer_;
+  KeySampler sampler_;
   uint64_t added_ = 0;
 };
 
@@ -187,8 +194,8 @@ StatusOr<std::unique_ptr<ShuffleSink>> RunnerShuffleService::OpenWriter(
   writer.sorted = order == ShuffleOrder::kByKey || options.combiner != nullptr;
   writer.order = options.order;
   writer.combiner = options.combiner;
-  return std::unique_ptr<ShuffleSink>(
-      std::make_unique<Sink>(this, attempt, shuffle, std::move(writer), std::move(share)));
+  return std::unique_ptr<ShuffleSink>(std::make_unique<Sink>(
+      this, attempt, shuffle, std::move(writer), std::move(share), options.key_text));
 }
 
 StatusOr<std::unique_ptr<ShuffleSource>> RunnerShuffleService::OpenReader(

@@ -58,6 +58,8 @@ StatusOr<ToRunner> FromProto(proto::ToRunnerProto& in) {
     }
     case proto::ToRunnerProto::kKill:
       return ToRunner(TaskKill{AttemptFrom(in.kill())});
+    case proto::ToRunnerProto::kTakeBack:
+      return ToRunner(TaskKill{AttemptFrom(in.take_back()), /*unless_begun=*/true});
     case proto::ToRunnerProto::kCommitAnswer:
       return ToRunner(
           CommitAnswer{AttemptFrom(in.commit_answer().id()), in.commit_answer().granted()});
@@ -118,7 +120,9 @@ std::string Encode(const ToRunner& message) {
           [&](const RunnerWelcome& welcome) { To(welcome, out.mutable_welcome()); },
           [&](const std::shared_ptr<const StagePlan>& plan) { To(*plan, out.mutable_stage()); },
           [&](const TaskSpec& spec) { To(spec, out.mutable_task()); },
-          [&](const TaskKill& kill) { To(kill.id, out.mutable_kill()); },
+          [&](const TaskKill& kill) {
+            To(kill.id, kill.unless_begun ? out.mutable_take_back() : out.mutable_kill());
+          },
           [&](const CommitAnswer& answer) {
             To(answer.id, out.mutable_commit_answer()->mutable_id());
             out.mutable_commit_answer()->set_granted(answer.granted);

@@ -155,6 +155,13 @@ void To(const TaskOutcome& in, proto::TaskOutcomeProto* out) {
     output->set_path(in.map_output->path);
     output->mutable_partition_bytes()->Assign(in.map_output->partition_bytes.begin(),
                                               in.map_output->partition_bytes.end());
+    output->set_records(in.map_output->records);
+    for (const HotKey& key : in.map_output->hot_keys) {
+      auto* added = output->add_hot_keys();
+      added->set_partition(key.partition);
+      added->set_text(key.text);
+      added->set_records(key.records);
+    }
   }
   if (in.fetch_failure.has_value()) {
     auto* failure = out->mutable_fetch_failure();
@@ -170,7 +177,7 @@ void To(const TaskOutcome& in, proto::TaskOutcomeProto* out) {
 }
 
 StatusOr<TaskOutcome> OutcomeFrom(proto::TaskOutcomeProto& in) {
-  if (in.end() < 0 || in.end() > 4) return OutOfRange("end of a task");
+  if (in.end() < 0 || in.end() > 5) return OutOfRange("end of a task");
   TaskOutcome out;
   out.id = AttemptFrom(in.id());
   out.end = static_cast<TaskEnd>(in.end());
@@ -183,6 +190,10 @@ StatusOr<TaskOutcome> OutcomeFrom(proto::TaskOutcomeProto& in) {
     out.map_output = MapOutput{ServerFrom(output.server()),
                                output.path(),
                                {output.partition_bytes().begin(), output.partition_bytes().end()}};
+    out.map_output->records = output.records();
+    for (const auto& key : output.hot_keys()) {
+      out.map_output->hot_keys.push_back({key.partition(), key.text(), key.records()});
+    }
   }
   if (in.has_fetch_failure()) {
     const auto& failure = in.fetch_failure();
@@ -280,6 +291,7 @@ StatusOr<StagePlan> StageFrom(const proto::StagePlanProto& in) {
 void To(const TaskSpec& in, proto::TaskSpecProto* out) {
   To(in.id, out->mutable_id());
   if (!in.properties.empty()) out->set_properties(in.properties);
+  for (const TaskSpec& follower : in.followers) To(follower, out->add_followers());
   for (const TaskSpec::Split& split : in.splits) {
     auto* added = out->add_splits();
     added->set_node(split.node.value());
@@ -311,6 +323,10 @@ StatusOr<TaskSpec> SpecFrom(proto::TaskSpecProto& in) {
   TaskSpec out;
   out.id = AttemptFrom(in.id());
   out.properties = in.properties();
+  for (auto& follower : *in.mutable_followers()) {
+    if (follower.followers_size() > 0) return OutOfRange("follower");
+    ASSIGN_OR_RETURN(out.followers.emplace_back(), SpecFrom(follower));
+  }
   for (auto& split : *in.mutable_splits()) {
     out.splits.push_back(
         {LineageId(split.node()), split.partition(), std::move(*split.mutable_bytes())});

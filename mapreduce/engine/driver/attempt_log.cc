@@ -1,0 +1,34 @@
+#include "mapreduce/engine/driver/attempt_log.h"
+
+#include <algorithm>
+#include <tuple>
+
+namespace tusk::mapreduce {
+namespace {
+
+constexpr size_t kMost = 3000;
+constexpr size_t kKept = 2000;
+constexpr size_t kLongestMessage = 400;
+
+}  // namespace
+
+void AttemptLog::Add(AttemptDetail attempt) {
+  ++added_;
+  attempt.message = attempt.message.substr(0, kLongestMessage);
+  const int long_past = attempt.stage.value() - kStagesShown;
+  attempts_.push_back(std::move(attempt));
+  if (attempts_.size() <= kMost) return;
+  const auto worth = [long_past](const AttemptDetail& one) {
+    return std::tuple(one.stage.value() > long_past, one.state == AttemptState::kFailed,
+                      one.run_ms);
+  };
+  std::ranges::nth_element(attempts_, attempts_.begin() + kKept, std::greater(), worth);
+  attempts_.resize(kKept);
+}
+
+void AttemptLog::Fill(ProgramDetail* detail) const {
+  detail->attempts = attempts_;
+  detail->attempts_left_out = added_ - std::ssize(attempts_);
+}
+
+}  // namespace tusk::mapreduce

@@ -1,0 +1,58 @@
+#include "mapreduce/engine/driver/cache_history.h"
+
+namespace tusk::mapreduce {
+namespace {
+
+constexpr size_t kNodesKept = 100;
+
+}  // namespace
+
+CachedDetail CacheHistory::Node::Summed() const {
+  CachedDetail sum = detail;
+  for (const auto& [partition, copies] : holders) {
+    sum.held += copies.empty() ? 0 : 1;
+    for (const auto& [runner, copy] : copies) {
+      (copy.on_disk ? sum.disk_bytes : sum.memory_bytes) += copy.bytes;
+    }
+  }
+  return sum;
+}
+
+void CacheHistory::Apply(const LineageNode& of, RunnerId runner, const CachedChange& change) {
+  if (!change.present) {
+    const auto node = nodes_.find(of.id);
+    if (node == nodes_.end() || !node->second.holders.contains(change.partition)) return;
+    node->second.holders[change.partition].erase(runner);
+    return;
+  }
+  Node& node = nodes_[of.id];
+  if (node.holders.empty()) {
+    node.detail = {of.where.empty() ? of.name : of.name + " at " + of.where, of.partitions};
+  }
+  const auto [copies, first_time] = node.holders.try_emplace(change.partition);
+  // A holder also reports when it has moved a partition to its disk.
+  const bool new_holder = copies->second.insert_or_assign(runner, change).second;
+  if (new_holder && !first_time) ++node.detail.recomputed;
+  if (nodes_.size() > kNodesKept) nodes_.erase(nodes_.begin());
+}
+
+void CacheHistory::LoseRunner(RunnerId runner) {
+  for (auto& [id, node] : nodes_) {
+    for (auto& [partition, copies] : node.holders) copies.erase(runner);
+  }
+}
+
+void CacheHistory::Release(LineageId id) {
+  const auto node = nodes_.find(id);
+  if (node == nodes_.end()) return;
+  node->second = {node->second.Summed(), {}};
+  node->second.detail.released = true;
+}
+
+std::vector<CachedDetail> CacheHistory::Details() const {
+  std::vector<CachedDetail> details;
+  for (const auto& [id, node] : nodes_) details.push_back(node.Summed());
+  return details;
+}
+
+}  // namespace tusk::mapreduce

@@ -1,0 +1,67 @@
+// The part of Driver that departs from one slot for one task. While slots are scarce, tiny
+// partitions share one. When slots are free, those are taken back, and slow tasks run twice.
+#include <algorithm>
+
+#include "mapreduce/engine/driver/driver.h"
+
+namespace tusk::mapreduce {
+namespace {
+
+constexpr int64_t kSharedBytes = 256 << 10;  // This bounds what one shared task reads.
+constexpr int kMostSharing = 64;
+constexpr Duration kShortestSlow = std::chrono::seconds(1);
+
+// An attempt is slow after twice the usual time, unless it will end before a new one would.
+bool IsSlow(const RunningAttempt& attempt, const StageDetail& stage, TimePoint now) {
+  const Duration usual = std::chrono::milliseconds(stage.busy_ms / stage.succeeded);
+  return now - *attempt.begun > std::max(kShortestSlow, 2 * usual) &&
+         attempt.Left(now).value_or(Duration::max()) > usual;
+}
+
+}  // namespace
+
+std::vector<int> Driver::TakeFollowersLocked(const Assignment& first) {
+  const DagScheduler& dag = dag_;
+  if (!dag.FindStage(first.stage)->reduces()) return {};
+  int64_t bytes = 0;
+  int count = 0;
+  const auto fits = [&](int partition) {
+    const std::optional<int64_t> more = dag.SharableBytes(first.stage, partition);
+    bytes += more.value_or(0);
+    return more.has_value() && bytes <= kSharedBytes && ++count <= kMostSharing;
+  };
+  std::vector<int> followers =
+      tasks_.TakeFollowers(first, std::max(expected_slots_, tasks_.slots()), fits);
+  followers_given_ |= !followers.empty();
+  return followers;
+}
+
+// Few bytes can be much work. Only the runner knows which followers have begun, so it decides.
+void Driver::TakeBackFollowersLocked() {
+  followers_given_ = false;
+  for (auto& [id, runner] : runners_) {
+    const std::vector<RunningAttempt> waiting = runner.running.Waiting();
+    for (const RunningAttempt& follower : waiting) {
+      runner.outbox.emplace_back(TaskKill{follower.id, /*unless_begun=*/true});
+    }
+    if (!waiting.empty()) EmptyOutboxLocked(runner);
+  }
+}
+
+void Driver::SpeculateLocked() {
+  if (!options_.dag.speculate_maps && !options_.dag.speculate_reduces) return;
+  for (const auto& [slow, runner] : runners_) {
+    for (const RunningAttempt& attempt : runner.running.AtWork()) {
+      const TaskAttemptId& id = attempt.id;
+      if (!dag_.MaySpeculate(id)) continue;
+      if (!IsSlow(attempt, dag_.FindStage(id.stage)->detail, clock_->Now())) continue;
+      const std::optional<RunnerId> other = tasks_.TakeSlotBeside(slow, id.stage, id.partition);
+      if (!other.has_value()) continue;
+      LaunchLocked(
+          {.stage = id.stage, .partition = id.partition, .runner = *other, .speculative = true});
+      EmptyOutboxLocked(runners_.at(*other));
+    }
+  }
+}
+
+}  // namespace tusk::mapreduce

@@ -1,0 +1,63 @@
+// What a program's page and its report show beyond ProgramStatus. It is too much to send to
+// followers many times a second, but its size is bounded however long the program runs.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "mapreduce/engine/plan/ids.h"
+
+namespace tusk::mapreduce {
+
+// Reports store these numbers.
+enum class AttemptState : uint8_t { kRunning = 0, kSucceeded = 1, kFailed = 2, kKilled = 3 };
+
+struct AttemptDetail {
+  StageId stage;
+  int partition = 0;
+  std::string host;
+  int64_t start_ms = 0;
+  int64_t run_ms = 0;
+  AttemptState state = AttemptState::kRunning;
+  bool speculative = false;
+  std::string message;  // The beginning of why it failed.
+};
+
+struct StageDetail {
+  StageId id;
+  std::vector<StageId> parents;  // The stages whose shuffles it reads.
+  std::string operators;         // "TextFile /in, Map at job.cc:12"
+  int64_t input_bytes = 0;       // These two count the bytes of files.
+  int64_t output_bytes = 0;
+  int succeeded = 0;  // This many attempts have succeeded, and took `busy_ms` together.
+  int64_t busy_ms = 0;
+  int recomputed = 0;  // This many of them made an output again that had been lost.
+
+  // The rest describes the shuffle that the stage writes.
+  int partitions = 0;
+  // Where partitions are many, an entry is the largest of `partitions_per_entry` neighbours.
+  std::vector<int64_t> partition_bytes;
+  int partitions_per_entry = 1;
+  bool key_to_blame = false;  // One key, and not the partitioner, causes StageStatus::skew.
+};
+
+struct CachedDetail {
+  std::string name;
+  int partitions = 0;
+  int held = 0;
+  int64_t memory_bytes = 0;
+  int64_t disk_bytes = 0;
+  int recomputed = 0;     // How often a partition was cached that had been cached before.
+  bool released = false;  // The program has let go of it; the figures are the last ones before.
+};
+
+struct ProgramDetail {
+  bool python = false;
+  std::vector<StageDetail> stages;
+  std::vector<AttemptDetail> attempts;
+  int64_t attempts_left_out = 0;
+  std::vector<CachedDetail> cached;
+};
+
+}  // namespace tusk::mapreduce

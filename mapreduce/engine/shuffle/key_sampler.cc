@@ -1,0 +1,46 @@
+#include "mapreduce/engine/shuffle/key_sampler.h"
+
+#include <algorithm>
+
+namespace tusk::mapreduce {
+namespace {
+
+constexpr size_t kSampleSize = 1024;
+constexpr size_t kMostHotKeys = 8;
+// A longer key counts as a sample but is not kept, as no ledger knows of this memory.
+constexpr size_t kLongestKey = 1024;
+constexpr int kNotKept = -1;
+
+}  // namespace
+
+void KeySampler::Take(int partition, std::string_view key) {
+  const bool kept = key.size() <= kLongestKey;
+  sample_.emplace_back(kept ? partition : kNotKept, kept ? key : "");
+  if (sample_.size() == kSampleSize) {
+    std::ranges::shuffle(sample_, random_);
+    sample_.resize(kSampleSize / 2);
+    mean_gap_ *= 2;
+  }
+  until_next_ = std::uniform_int_distribution<int64_t>(1, 2 * mean_gap_ - 1)(random_);
+}
+
+std::vector<HotKey> KeySampler::HotKeys(int64_t records) {
+  std::ranges::sort(sample_);
+  const int64_t samples = std::ssize(sample_);
+  std::vector<HotKey> keys;
+  for (auto first = sample_.begin(); first != sample_.end();) {
+    const auto end =
+        std::find_if(first, sample_.end(), [&](const auto& other) { return other != *first; });
+    const int64_t count = end - first;
+    if (first->first != kNotKept && count > 1 && count * 100 >= samples) {
+      keys.push_back({first->first, first->second, count * records / samples});
+    }
+    first = end;
+  }
+  std::ranges::sort(keys, std::greater(), &HotKey::records);
+  if (keys.size() > kMostHotKeys) keys.resize(kMostHotKeys);
+  for (HotKey& key : keys) key.text = key_text_(key.text);
+  return keys;
+}
+
+}  // namespace tusk::mapreduce

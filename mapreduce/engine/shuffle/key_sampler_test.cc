@@ -1,0 +1,32 @@
+#include "mapreduce/engine/shuffle/key_sampler.h"
+
+#include <gtest/gtest.h>
+
+namespace tusk::mapreduce {
+namespace {
+
+constexpr int kRecords = 300'000;
+
+std::vector<HotKey> HotKeysOf(const std::function<bool(int record)>& is_hot) {
+  KeySampler sampler([](std::string_view key) { return "'" + std::string(key) + "'"; });
+  for (int i = 0; i < kRecords; ++i) sampler.Add(3, is_hot(i) ? "hot" : std::to_string(i));
+  return sampler.HotKeys(kRecords);
+}
+
+TEST(KeySamplerTest, AKeyIsFoundWhetherItComesInTurnsFirstOrLast) {
+  for (const auto& keys : {HotKeysOf([](int i) { return i % 4 == 1; }),
+                           HotKeysOf([](int i) { return i < kRecords / 4; }),
+                           HotKeysOf([](int i) { return i >= kRecords / 4 * 3; })}) {
+    ASSERT_EQ(keys.size(), 1u);
+    EXPECT_EQ(keys[0].text, "'hot'");
+    EXPECT_EQ(keys[0].partition, 3);
+    EXPECT_NEAR(keys[0].records, kRecords / 4, kRecords / 16);
+  }
+}
+
+TEST(KeySamplerTest, DifferentKeysAreNotHot) {
+  EXPECT_TRUE(HotKeysOf([](int) { return false; }).empty());
+}
+
+}  // namespace
+}  // namespace tusk::mapreduce
