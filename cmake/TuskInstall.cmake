@@ -1,7 +1,7 @@
 # What a user gets: the one list behind `cmake --install`, the wheel and the Debian package.
 # docs/install.md shows the tree. Every path in it is relative, so it can be moved as a whole.
 set(home lib/tusk)  # It is laid out as a build folder is (common/base/installation.h).
-set(daemons tusk-namenode tusk-journalnode tusk-datanode tusk-resourcemanager tusk-nodemanager)
+set(daemons tusk-namenode tusk-journalnode tusk-datanode tusk-resourcemanager tusk-nodemanager tusk-historyserver)
 set(commands tusk hdfs yarn mapred hadoop)
 set(built_in_jobs streaming wordcount teragen terasort teravalidate lrgen lr-mapreduce lr-rdd)
 

@@ -171,4 +171,39 @@
     <value>-1</value>
     <description>Task runners of a job; -1: one per NodeManager.</description>
   </property>
+  <property>
+    <name>mapreduce.map.speculative</name>
+    <value>false</value>
+    <description>Whether a slow map task gets a second attempt on another runner. Hadoop: true.</description>
+  </property>
+  <property>
+    <name>mapreduce.reduce.speculative</name>
+    <value>false</value>
+    <description>Whether a slow reduce task gets a second attempt on another runner. Hadoop: true.</description>
+  </property>
+  <property>
+    <name>tusk.job.page.port</name>
+    <value>0</value>
+    <description>Port of a running job's page; 0, or one that is taken: any free one; -1: no page.</description>
+  </property>
+  <property>
+    <name>tusk.job.page.file</name>
+    <value></value>
+    <description>A file on the driver's machine in which it saves the job's page at the end.</description>
+  </property>
+  <property>
+    <name>mapreduce.jobhistory.webapp.address</name>
+    <value>${yarn.resourcemanager.hostname}:19888</value>
+    <description>host:port of the history server's pages.</description>
+  </property>
+  <property>
+    <name>mapreduce.jobhistory.done-dir</name>
+    <value>${yarn.app.mapreduce.am.staging-dir}/history/done</value>
+    <description>Directory in the DFS in which the history server keeps the reports of jobs.</description>
+  </property>
+  <property>
+    <name>mapreduce.jobhistory.max-age-ms</name>
+    <value>604800000</value>
+    <description>How long the history server keeps a job, in milliseconds.</description>
+  </property>
 </configuration>

@@ -34,6 +34,8 @@ for option in "$@"; do
   esac
 done
 packages+=("${developing[@]}")
+# The pages' test needs a browser. Like the stock clients, it comes only where no test may be skipped.
+if [ "${TUSK_REQUIRE_COMPAT:-0}" = 1 ]; then packages+=(chromium); fi
 
 if ! command -v dpkg-query >/dev/null; then
   echo "install_deps.sh: this is not Debian; it needs: ${packages[*]}" >&2

@@ -68,11 +68,42 @@ inline constexpr IntKey kRunnerCount{.name = "tusk.runner.count",
                                      .fallback = -1,
                                      .min = -1,
                                      .doc = "Task runners of a job; -1: one per NodeManager."};
+inline constexpr BoolKey kMapSpeculative{
+    .name = "mapreduce.map.speculative",
+    .fallback = false,
+    .doc = "Whether a slow map task gets a second attempt on another runner. Hadoop: true."};
+inline constexpr BoolKey kReduceSpeculative{
+    .name = "mapreduce.reduce.speculative",
+    .fallback = false,
+    .doc = "Whether a slow reduce task gets a second attempt on another runner. Hadoop: true."};
+inline constexpr IntKey kJobPagePort{
+    .name = "tusk.job.page.port",
+    .fallback = 0,
+    .min = -1,
+    .max = 65535,
+    .doc = "Port of a running job's page; 0, or one that is taken: any free one; -1: no page."};
+inline constexpr StringKey kJobPageFile{
+    .name = "tusk.job.page.file",
+    .doc = "A file on the driver's machine in which it saves the job's page at the end."};
+inline constexpr StringKey kHistoryWebAddress{.name = "mapreduce.jobhistory.webapp.address",
+                                              .fallback = "${yarn.resourcemanager.hostname}:19888",
+                                              .doc = "host:port of the history server's pages."};
+inline constexpr StringKey kHistoryDoneDir{
+    .name = "mapreduce.jobhistory.done-dir",
+    .fallback = "${yarn.app.mapreduce.am.staging-dir}/history/done",
+    .doc = "Directory in the DFS in which the history server keeps the reports of jobs."};
+inline constexpr IntKey kHistoryMaxAgeMs{
+    .name = "mapreduce.jobhistory.max-age-ms",
+    .fallback = 604'800'000,
+    .min = 1,
+    .doc = "How long the history server keeps a job, in milliseconds."};
 
 inline constexpr KeyRef kEngineKeys[] = {
-    &kJobMode,        &kMapMaxAttempts,    &kReduceMaxAttempts, &kJobMasterMaxAttempts, &kSortMb,
-    &kSortFactor,     &kMapOutputCompress, &kStagingDir,        &kAmMemoryMb,           &kAmVcores,
-    &kRunnerMemoryMb, &kRunnerVcores,      &kRunnerCount,
+    &kJobMode,     &kMapMaxAttempts,    &kReduceMaxAttempts, &kJobMasterMaxAttempts,
+    &kSortMb,      &kSortFactor,        &kMapOutputCompress, &kStagingDir,
+    &kAmMemoryMb,  &kAmVcores,          &kRunnerMemoryMb,    &kRunnerVcores,
+    &kRunnerCount, &kMapSpeculative,    &kReduceSpeculative, &kJobPagePort,
+    &kJobPageFile, &kHistoryWebAddress, &kHistoryDoneDir,    &kHistoryMaxAgeMs,
 };
 
 }  // namespace tusk::keys

@@ -25,6 +25,7 @@ pre { white-space: pre-wrap; }
 .good { color: var(--good); } .bad { color: var(--bad); }
 .finding { background: var(--panel); border-left: 4px solid var(--link); padding: 0.6em 1em; }
 .finding.skew { border-color: var(--bad); }
+.whole { white-space: nowrap; }
 .wide { overflow-x: auto; }
 table { border-collapse: collapse; font-variant-numeric: tabular-nums; font-size: 0.88em; }
 th, td { padding: 0.25em 1.4em 0.25em 0; text-align: left; vertical-align: top;

@@ -19,6 +19,13 @@ void StageToProto(const StageStatus& in, proto::StageStatusProto* out) {
   out->set_shuffle_bytes(in.shuffle_bytes);
   out->mutable_shuffle_partition_bytes()->Assign(in.shuffle_partition_bytes.begin(),
                                                  in.shuffle_partition_bytes.end());
+  for (const HotKey& key : in.hot_keys) {
+    auto* added = out->add_hot_keys();
+    added->set_partition(key.partition);
+    added->set_text(key.text);
+    added->set_records(key.records);
+  }
+  out->set_skew(in.skew);
 }
 
 StageStatus StageFromProto(const proto::StageStatusProto& in) {
@@ -36,6 +43,9 @@ StageStatus StageFromProto(const proto::StageStatusProto& in) {
   out.shuffle_bytes = in.shuffle_bytes();
   out.shuffle_partition_bytes.assign(in.shuffle_partition_bytes().begin(),
                                      in.shuffle_partition_bytes().end());
+  for (const auto& key : in.hot_keys())
+    out.hot_keys.push_back({key.partition(), key.text(), key.records()});
+  out.skew = in.skew();
   return out;
 }
 
@@ -82,6 +92,8 @@ void StatusToProto(const ProgramStatus& in, proto::ProgramStatusProto* out) {
   out->set_start_ms(in.start_ms);
   out->set_finish_ms(in.finish_ms);
   out->set_progress(in.progress);
+  out->set_left_ms(in.left_ms);
+  out->set_page_url(in.page_url);
   for (const StageStatus& stage : in.stages) StageToProto(stage, out->add_stages());
   for (const RunnerStatus& runner : in.runners) RunnerToProto(runner, out->add_runners());
   for (const WorkerStatus& worker : in.workers) WorkerToProto(worker, out->add_workers());
@@ -111,6 +123,8 @@ StatusOr<ProgramStatus> StatusFromProto(const proto::ProgramStatusProto& in) {
   out.start_ms = in.start_ms();
   out.finish_ms = in.finish_ms();
   out.progress = in.progress();
+  out.left_ms = in.left_ms();
+  out.page_url = in.page_url();
   for (const auto& stage : in.stages()) out.stages.push_back(StageFromProto(stage));
   for (const auto& runner : in.runners()) out.runners.push_back(RunnerFromProto(runner));
   for (const auto& worker : in.workers()) {
@@ -119,6 +133,85 @@ StatusOr<ProgramStatus> StatusFromProto(const proto::ProgramStatusProto& in) {
   }
   for (const auto& counter : in.counters()) {
     out.counters.Add(counter.group(), counter.name(), counter.value());
+  }
+  return out;
+}
+
+void DetailToProto(const StageDetail& in, proto::ProgramDetailProto::Stage* out) {
+  out->set_id(in.id.value());
+  for (const StageId parent : in.parents) out->add_parents(parent.value());
+  out->set_operators(in.operators);
+  out->set_input_bytes(in.input_bytes);
+  out->set_output_bytes(in.output_bytes);
+  out->set_succeeded(in.succeeded);
+  out->set_busy_ms(in.busy_ms);
+  out->set_recomputed(in.recomputed);
+  out->set_partitions(in.partitions);
+  out->set_partitions_per_entry(in.partitions_per_entry);
+  out->set_key_to_blame(in.key_to_blame);
+  out->mutable_partition_bytes()->Assign(in.partition_bytes.begin(), in.partition_bytes.end());
+}
+
+StageDetail DetailFromProto(const proto::ProgramDetailProto::Stage& in) {
+  StageDetail out;
+  out.id = StageId(in.id());
+  for (const int parent : in.parents()) out.parents.emplace_back(parent);
+  out.operators = in.operators();
+  out.input_bytes = in.input_bytes();
+  out.output_bytes = in.output_bytes();
+  out.succeeded = in.succeeded();
+  out.busy_ms = in.busy_ms();
+  out.recomputed = in.recomputed();
+  out.partitions = in.partitions();
+  out.partitions_per_entry = in.partitions_per_entry();
+  out.key_to_blame = in.key_to_blame();
+  out.partition_bytes.assign(in.partition_bytes().begin(), in.partition_bytes().end());
+  return out;
+}
+
+void DetailToProto(const AttemptDetail& in, proto::ProgramDetailProto::Attempt* out) {
+  out->set_stage(in.stage.value());
+  out->set_state(static_cast<uint32_t>(in.state));
+  out->set_partition(in.partition);
+  out->set_host(in.host);
+  out->set_start_ms(in.start_ms);
+  out->set_run_ms(in.run_ms);
+  out->set_speculative(in.speculative);
+  out->set_message(in.message);
+}
+
+void DetailToProto(const CachedDetail& in, proto::ProgramDetailProto::Cached* out) {
+  out->set_name(in.name);
+  out->set_partitions(in.partitions);
+  out->set_held(in.held);
+  out->set_memory_bytes(in.memory_bytes);
+  out->set_disk_bytes(in.disk_bytes);
+  out->set_recomputed(in.recomputed);
+  out->set_released(in.released);
+}
+
+void DetailToProto(const ProgramDetail& in, proto::ProgramDetailProto* out) {
+  out->set_python(in.python);
+  out->set_attempts_left_out(in.attempts_left_out);
+  for (const StageDetail& stage : in.stages) DetailToProto(stage, out->add_stages());
+  for (const AttemptDetail& attempt : in.attempts) DetailToProto(attempt, out->add_attempts());
+  for (const CachedDetail& cached : in.cached) DetailToProto(cached, out->add_cached());
+}
+
+ProgramDetail DetailFromProto(const proto::ProgramDetailProto& in) {
+  ProgramDetail out;
+  out.python = in.python();
+  out.attempts_left_out = in.attempts_left_out();
+  for (const auto& stage : in.stages()) out.stages.push_back(DetailFromProto(stage));
+  for (const auto& one : in.attempts()) {
+    if (one.state() > static_cast<uint32_t>(AttemptState::kKilled)) continue;
+    out.attempts.push_back({StageId(one.stage()), one.partition(), one.host(), one.start_ms(),
+                            one.run_ms(), static_cast<AttemptState>(one.state()), one.speculative(),
+                            one.message()});
+  }
+  for (const auto& one : in.cached()) {
+    out.cached.push_back({one.name(), one.partitions(), one.held(), one.memory_bytes(),
+                          one.disk_bytes(), one.recomputed(), one.released()});
   }
   return out;
 }
@@ -146,6 +239,7 @@ std::string EncodeReport(const ProgramReport& report) {
   StatusToProto(report.status, out.mutable_status());
   out.set_output_tail(report.output_tail);
   out.set_output_end(report.output_end);
+  DetailToProto(report.detail, out.mutable_detail());
   return out.SerializeAsString();
 }
 
@@ -158,6 +252,7 @@ StatusOr<ProgramReport> DecodeReport(std::string_view bytes) {
   ASSIGN_OR_RETURN(report.status, StatusFromProto(in.status()));
   report.output_tail = in.output_tail();
   report.output_end = in.output_end();
+  report.detail = DetailFromProto(in.detail());
   return report;
 }
 

@@ -6,6 +6,7 @@
 
 #include "common/base/status.h"
 #include "mapreduce/engine/plan/job_protocol.h"
+#include "mapreduce/engine/plan/program_detail.h"
 
 namespace tusk::mapreduce {
 
@@ -23,6 +24,7 @@ struct ProgramReport {
   ProgramStatus status;
   std::string output_tail;
   int64_t output_end = 0;  // how much output there was in all; 0 in reports of earlier versions
+  ProgramDetail detail;    // It is empty in reports of earlier versions.
 };
 std::string EncodeReport(const ProgramReport& report);
 StatusOr<ProgramReport> DecodeReport(std::string_view bytes);

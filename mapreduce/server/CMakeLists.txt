@@ -14,6 +14,7 @@ tusk_test(mapreduce_output_tap_test SRCS output_tap_test.cc DEPS mapreduce_outpu
 tusk_library(
   mapreduce_server
   SRCS entry.cc
+       driver_page.cc
        driver_process.cc
        engine_options.cc
        local_process.cc
@@ -25,6 +26,7 @@ tusk_library(
        mapreduce_output_tap
        mapreduce_runner_size
        mapreduce_link
+       mapreduce_job_page
        mapreduce_rpc
        mapreduce_client
        mapreduce_driver
@@ -33,6 +35,7 @@ tusk_library(
        yarnlite_client
        client
        common_grpc
+       common_http
        common_rpc
        common_config
        common_security

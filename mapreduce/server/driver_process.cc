@@ -73,6 +73,9 @@ Status DriverProcess::Start() {
   if (environment_.unmanaged_token) options.local_directory = environment_.log_directory;
   driver_ = std::make_unique<Driver>(std::move(options), file_system_, committer_.get(),
                                      Clock::Real(), &timer_);
+  RETURN_IF_ERROR(page_.Start(environment_.configuration, environment_.host, driver_.get()));
+  if (!page_.url().empty())
+    driver_->SetPageUrl(ProxyUrl(environment_.configuration, driver_->application_id()));
   RETURN_IF_ERROR(StartServers());
   RETURN_IF_ERROR(Register());
   RETURN_IF_ERROR(StartRunners());
@@ -119,7 +122,7 @@ Status DriverProcess::Register() {
                    yarnlite::YarnClientOptions::FromConfiguration(environment_.configuration));
   yarn.local_address = environment_.local_address();
   ASSIGN_OR_RETURN(yarn_, yarnlite::YarnClient::Create(yarn));
-  RETURN_IF_ERROR(master_->Register(environment_.host, rpc_server_->port(), "").status());
+  RETURN_IF_ERROR(master_->Register(environment_.host, rpc_server_->port(), page_.url()).status());
   registered_ = true;
   return Status::Ok();
 }
@@ -227,9 +230,12 @@ void DriverProcess::GivenUp(const std::string& why, int exit_code) {
 }
 
 void DriverProcess::Report(const ProgramStatus& last) {
+  ProgramDetail detail;
+  driver_->Snapshot(&detail);
+  page_.Save(last, detail);
   const Status written = staging_->WriteReport(
       environment_.staging,
-      {last, driver_->log().Tail(kReportOutput), driver_->log().output_end()});
+      {last, driver_->log().Tail(kReportOutput), driver_->log().output_end(), std::move(detail)});
   if (!written.ok()) LOG_WARN("the job's report is not written: {}", written);
 }
 
@@ -238,7 +244,8 @@ Status DriverProcess::Unregister(const ProgramStatus& last) {
       last.state == ProgramState::kSucceeded ? yarnlite::FinalStatus::kSucceeded
       : last.state == ProgramState::kKilled  ? yarnlite::FinalStatus::kKilled
                                              : yarnlite::FinalStatus::kFailed;
-  return master_->Unregister(status, last.diagnostics, "");
+  return master_->Unregister(status, last.diagnostics,
+                             HistoryUrl(environment_.configuration, last.application_id));
 }
 
 // Only now: as long as the application is registered, a second attempt may need the files.

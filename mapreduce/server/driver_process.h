@@ -8,7 +8,7 @@
 // stays in its staging directory. A driver that is taken
 // away (SIGTERM, or the ResourceManager gives it up) removes its unfinished outputs and exits.
 //
-// Owns:    the driver, its servers (task protocol, TuskJobProtocol), the runners' containers.
+// Owns:    the driver, its servers (task protocol, TuskJobProtocol, its page), the runners' containers.
 // Threads: Open and Finish on the program's main thread.
 // Life:    one per process, never destroyed.
 // Fails:   Open ends the process with one line on stderr when the container cannot be a driver.
@@ -27,6 +27,7 @@
 #include "mapreduce/rpc/job_service.h"
 #include "mapreduce/server/container_environment.h"
 #include "mapreduce/server/dfs_output_committer.h"
+#include "mapreduce/server/driver_page.h"
 #include "mapreduce/server/output_tap.h"
 #include "mapreduce/server/runner_pool.h"
 
@@ -73,6 +74,7 @@ class DriverProcess {
   ThreadPool undertaker_{"undertaker", 1};
   RealTimer timer_;
   std::unique_ptr<Driver> driver_;
+  DriverPage page_;
   std::unique_ptr<OutputTap> tap_;
   std::unique_ptr<GrpcServer> task_server_;
   std::unique_ptr<GroupMapping> groups_;

@@ -29,6 +29,9 @@ StatusOr<DriverOptions> DriverOptionsOf(const Configuration& configuration) {
   options.dag.max_map_attempts = static_cast<int>(map_attempts);
   ASSIGN_OR_RETURN(const int64_t reduce_attempts, configuration.Get(keys::kReduceMaxAttempts));
   options.dag.max_reduce_attempts = static_cast<int>(reduce_attempts);
+  ASSIGN_OR_RETURN(options.dag.speculate_maps, configuration.Get(keys::kMapSpeculative));
+  ASSIGN_OR_RETURN(options.dag.speculate_reduces, configuration.Get(keys::kReduceSpeculative));
+  options.python = configuration.IsSet(python::kInterpreterKey);
   ASSIGN_OR_RETURN(const int64_t memory_mb, configuration.Get(keys::kAmMemoryMb));
   options.dag.max_result_bytes = std::max<int64_t>(memory_mb - kOwnMb, 8) / 2 << 20;
   ASSIGN_OR_RETURN(const auto result_bytes, configuration.GetRaw(python::kMaxResultKey));

@@ -49,7 +49,7 @@ void FinishAtExit(int exit_code, void*) {
   // A child that the program forked ends without the engine: its threads are not there.
   if (::getpid() == driver_pid) {
     if (driver != nullptr) driver->Finish(exit_code);
-    if (local != nullptr) local->Finish();
+    if (local != nullptr) local->Finish(exit_code);
     std::error_code ignored;
     if (session != nullptr) std::filesystem::remove_all(session->path, ignored);
   }

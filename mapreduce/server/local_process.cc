@@ -50,6 +50,8 @@ Status LocalProcess::StartDriver(const SessionFolder& session, int slots) {
   if (!mark) committer_->LeaveOutSuccessFile();
   driver_ = std::make_unique<Driver>(std::move(options), file_system_, committer_.get(),
                                      Clock::Real(), &timer_);
+  RETURN_IF_ERROR(page_.Start(configuration, "127.0.0.1", driver_.get()));
+  driver_->SetPageUrl(page_.url());
   return Status::Ok();
 }
 
@@ -101,7 +103,12 @@ Status LocalProcess::StartRunner(const SessionFolder& session, int slots, int64_
   return Status::Ok();
 }
 
-void LocalProcess::Finish() {
+void LocalProcess::Finish(int exit_code) {
+  ProgramDetail detail;
+  ProgramStatus last = driver_->Snapshot(&detail);
+  last.state = exit_code == 0 ? ProgramState::kSucceeded : ProgramState::kFailed;
+  last.finish_ms = Clock::Real()->WallMillis();
+  page_.Save(last, detail);
   driver_->Stop();
   runner_gone_.WaitFor(kTasksEnd);
   committer_->AbortAll();

@@ -1,5 +1,5 @@
-// A driver with its one runner in the same process: the engine behind the master local[N]. It opens
-// no port, and its default file system is the machine's own.
+// A driver with its one runner in the same process: the engine behind the master local[N]. Its only
+// port is its page's, on loopback, and its default file system is the machine's own.
 //
 // The runner has tusk.runner.vcores slots (else one per core) and tusk.runner.memory-mb (else half
 // the machine). Its spills, map outputs and cached partitions lie in the session's folder.
@@ -18,6 +18,7 @@
 #include "mapreduce/engine/runner/task_runner.h"
 #include "mapreduce/engine/shuffle/shuffle_service.h"
 #include "mapreduce/server/dfs_output_committer.h"
+#include "mapreduce/server/driver_page.h"
 #include "mapreduce/server/session_folder.h"
 
 namespace tusk::mapreduce {
@@ -29,7 +30,7 @@ class LocalProcess {
     return {driver_.get(), [](Engine*) {}};
   }
   // Ends the tasks and removes unfinished outputs.
-  void Finish();
+  void Finish(int exit_code);
 
  private:
   Status StartDriver(const SessionFolder& session, int slots);
@@ -44,6 +45,7 @@ class LocalProcess {
   std::shared_ptr<FileSystem> file_system_;
   std::unique_ptr<DfsOutputCommitter> committer_;
   std::unique_ptr<Driver> driver_;
+  DriverPage page_;
   std::unique_ptr<RunnerLedger> ledger_;
   std::unique_ptr<LocalBlockStore> blocks_;
   std::unique_ptr<MapOutputStore> outputs_;

@@ -7,6 +7,7 @@
 #include "common/base/check.h"
 #include "common/io/checksum.h"
 #include "mapreduce/engine/shuffle/spill_file.h"
+#include "mapreduce/history/job_page.h"
 #include "mapreduce/rdd/codec.h"
 #include "mapreduce/rpc/job_codec.h"
 #include "mapreduce/server/link/task_codec.h"
@@ -43,6 +44,7 @@ void CheckReport(std::string_view bytes) {
   if (!report.ok()) return;
   const std::string encoded = EncodeReport(*report);
   CHECK(EncodeReport(DecodeReport(encoded).value()) == encoded);
+  CHECK(RenderJobPage(report->status, report->detail, 0).find("<script") == std::string::npos);
 }
 
 // Ends, with a status; every record lies in the segment.

@@ -42,7 +42,7 @@ target_compile_definitions(
 add_dependencies(scheduler_test scheduler_test_master tusk-resourcemanager tusk-nodemanager)
 
 if(TARGET Tusk::tusk)
-  foreach(program failing_job job_program)
+  foreach(program failing_job job_program skewed_join)
     add_executable(${program} ${program}.cc)
     target_include_directories(${program} PRIVATE ${PROJECT_SOURCE_DIR}/include)
     target_link_libraries(${program} PRIVATE Tusk::tusk)

@@ -90,11 +90,13 @@ int ShowStatus(JobClient& client, const yarnlite::ApplicationId& id) {
   const ProgramStatus& status = report->status;
   std::printf("\nJob: %s\n", JobName(id.ToString()).c_str());
   std::printf("Job name: %s\n", status.name.c_str());
+  if (!status.page_url.empty()) std::printf("Job Tracking URL : %s\n", status.page_url.c_str());
   std::printf("Mode: %s\n", mapreduce::JobModeName(status.mode));
   for (const auto& stage : status.stages) {
     std::printf("Stage %d (%s): %d of %d tasks, %d running, %d failed attempts\n", stage.id.value(),
                 stage.name.c_str(), stage.finish_ms != 0 ? stage.tasks : stage.done, stage.tasks,
                 stage.running, stage.failed_attempts);
+    if (!stage.skew.empty()) std::printf("\tits shuffle is skewed: %s\n", stage.skew.c_str());
   }
   for (const auto& worker : status.workers) {
     std::printf("Worker %s: %lld tasks, %lld failed attempts, %.1f s of task time\n",

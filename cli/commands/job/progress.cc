@@ -2,12 +2,16 @@
 
 #include <cstdio>
 
+#include "mapreduce/history/job_findings.h"
+
 namespace tusk::cli {
 namespace {
 
 using mapreduce::ProgramState;
 using mapreduce::ProgramStatus;
 using mapreduce::StageStatus;
+
+constexpr Duration kBetweenLinesOfALog = std::chrono::seconds(30);
 
 std::string Bytes(int64_t bytes) {
   char text[32];
@@ -64,6 +68,11 @@ void ProgressPrinter::Clear() {
 }
 
 void ProgressPrinter::Show(const ProgramStatus& status) {
+  if (!page_told_ && !status.page_url.empty()) {
+    page_told_ = true;
+    Clear();
+    std::fprintf(stderr, "The url to track the job: %s\n", status.page_url.c_str());
+  }
   for (const StageStatus& stage : status.stages) {
     if (stage.finish_ms == 0 || stage.done + stage.running == 0 || told_[stage.id]) continue;
     told_[stage.id] = true;
@@ -71,18 +80,24 @@ void ProgressPrinter::Show(const ProgramStatus& status) {
     std::fprintf(stderr, "stage %d (%s): %d tasks in %.1f s%s\n", stage.id.value(),
                  stage.name.c_str(), stage.tasks, Seconds(stage.start_ms, stage.finish_ms),
                  Failures(stage).c_str());
+    if (!stage.skew.empty())
+      std::fprintf(stderr, "  its shuffle is skewed: %s\n", stage.skew.c_str());
   }
-  if (terminal_) ShowLine(status);
+  const bool due = status.left_ms >= 0 && Clock::Real()->Now() - last_line_ >= kBetweenLinesOfALog;
+  if (terminal_ || due) ShowLine(status);
 }
 
 void ProgressPrinter::ShowLine(const ProgramStatus& status) {
   int running = 0;
   for (const StageStatus& stage : status.stages) running += stage.running;
   if (status.state > ProgramState::kRunning) return;
-  std::fprintf(stderr, "\r\033[K%3.0f %%  %zu runners, %d tasks running", status.progress * 100,
-               status.runners.size(), running);
+  const std::string left = status.left_ms < 0 ? "" : ", " + mapreduce::TimeLeftText(status);
+  std::fprintf(stderr, "%s%3.0f %%  %zu runners, %d tasks running%s%s", terminal_ ? "\r\033[K" : "",
+               status.progress * 100, status.runners.size(), running, left.c_str(),
+               terminal_ ? "" : "\n");
   std::fflush(stderr);
-  line_shown_ = true;
+  line_shown_ = terminal_;
+  last_line_ = Clock::Real()->Now();
 }
 
 void ProgressPrinter::Summary(const ProgramStatus& status, const std::string& output_tail) {

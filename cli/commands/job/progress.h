@@ -1,5 +1,5 @@
 // The progress of a program on stderr: one line that changes on a terminal, one line per finished
-// stage elsewhere.
+// stage elsewhere, and there the time left every half minute.
 //
 // Threads: not thread-safe.
 #pragma once
@@ -7,6 +7,7 @@
 #include <map>
 #include <string>
 
+#include "common/base/clock.h"
 #include "mapreduce/engine/plan/job_protocol.h"
 
 namespace tusk::cli {
@@ -30,6 +31,8 @@ class ProgressPrinter {
 
   const bool terminal_;
   bool line_shown_ = false;
+  bool page_told_ = false;
+  TimePoint last_line_ = Clock::Real()->Now();
   std::string last_reason_;
   std::string last_earlier_;
   std::map<mapreduce::StageId, bool> told_;  // finished stages

@@ -1,0 +1,19 @@
+// The page of a program, running or finished (docs/jobs.md). Its driver and the history server
+// both make it from the same two values. It has no links, so it works under any address.
+#pragma once
+
+#include <string>
+
+#include "common/http/html.h"
+#include "mapreduce/engine/plan/job_protocol.h"
+#include "mapreduce/engine/plan/program_detail.h"
+
+namespace tusk::mapreduce {
+
+// `now_ms` matters only while the program runs.
+std::string RenderJobPage(const ProgramStatus& status, const ProgramDetail& detail, int64_t now_ms);
+
+// Returns the state's name in its colour.
+Html StateHtml(ProgramState state);
+
+}  // namespace tusk::mapreduce

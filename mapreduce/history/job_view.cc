@@ -1,0 +1,45 @@
+#include "mapreduce/history/job_view.h"
+
+namespace tusk::mapreduce {
+namespace {
+
+constexpr size_t kMostAttempts = 5000;
+constexpr size_t kMostEntries = 256;  // It holds for stages, and for the lists in each.
+
+}  // namespace
+
+JobView::JobView(const ProgramStatus& status, const ProgramDetail& detail, int64_t now_ms)
+    : status(status), detail(detail), attempts(LastOf(detail.attempts, kMostAttempts)) {
+  const int64_t end_ms = running() ? now_ms : status.finish_ms;
+  seconds = SecondsBetween(status.start_ms, end_ms);
+  const auto details = LastOf(detail.stages, kMostEntries);
+  for (const StageStatus& stage : LastOf(status.stages, kMostEntries)) {
+    if (!stages.empty() && stage.id <= stages.back().status->id) continue;
+    StageView view{.status = &stage, .done = stage.done};
+    if (const auto found = std::ranges::find(details, stage.id, &StageDetail::id);
+        found != details.end()) {
+      view.detail = *found;
+      // The status calls all tasks of a failed job done, and none whose output was dropped.
+      if (stage.finish_ms != 0) view.done = std::min(found->succeeded, stage.tasks);
+    } else {
+      view.detail.partition_bytes = stage.shuffle_partition_bytes;
+      view.detail.partitions = static_cast<int>(stage.shuffle_partition_bytes.size());
+    }
+    view.detail.parents.resize(std::min(view.detail.parents.size(), kMostEntries));
+    view.detail.partition_bytes.resize(std::min(view.detail.partition_bytes.size(), kMostEntries));
+    if (stage.start_ms != 0) {
+      view.seconds =
+          SecondsBetween(stage.start_ms, stage.finish_ms != 0 ? stage.finish_ms : end_ms);
+    }
+    stages.push_back(std::move(view));
+  }
+}
+
+const StageView* JobView::ReaderOf(const StageView& stage) const {
+  for (const StageView& other : stages) {
+    if (std::ranges::count(other.detail.parents, stage.status->id) > 0) return &other;
+  }
+  return nullptr;
+}
+
+}  // namespace tusk::mapreduce

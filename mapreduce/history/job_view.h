@@ -1,0 +1,53 @@
+// A program's status and detail side by side, as the parts of its page read them.
+//
+// A report may be old, and so without detail, or made up. The view bounds how much is shown and
+// gives times as doubles, which cannot overflow.
+// Life: the status and the detail outlive it.
+#pragma once
+
+#include <algorithm>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "mapreduce/engine/plan/job_protocol.h"
+#include "mapreduce/engine/plan/program_detail.h"
+
+namespace tusk::mapreduce {
+
+inline double SecondsBetween(int64_t from_ms, int64_t to_ms) {
+  return to_ms <= from_ms ? 0 : (static_cast<double>(to_ms) - static_cast<double>(from_ms)) / 1000;
+}
+
+template <class T>
+std::span<const T> LastOf(const std::vector<T>& all, size_t most) {
+  return std::span(all).last(std::min(all.size(), most));
+}
+
+struct StageView {
+  const StageStatus* status = nullptr;
+  StageDetail detail;
+  int done = 0;
+  double seconds = 0;
+
+  int number() const { return status->id.value(); }
+  std::string Title() const {
+    return "stage " + std::to_string(number()) + " (" + status->name + ")";
+  }
+};
+
+struct JobView {
+  JobView(const ProgramStatus& status, const ProgramDetail& detail, int64_t now_ms);
+
+  bool running() const { return status.state <= ProgramState::kRunning; }
+  // Returns a stage that reads the shuffle of `stage`, or null.
+  const StageView* ReaderOf(const StageView& stage) const;
+
+  const ProgramStatus& status;
+  const ProgramDetail& detail;
+  std::span<const AttemptDetail> attempts;
+  std::vector<StageView> stages;
+  double seconds = 0;
+};
+
+}  // namespace tusk::mapreduce

@@ -1,0 +1,136 @@
+#include "mapreduce/history/server/job_history.h"
+
+#include <algorithm>
+
+#include "common/base/log.h"
+
+namespace tusk::mapreduce {
+namespace {
+
+constexpr int64_t kLargestReport = 4 << 20;
+constexpr size_t kLongestName = 200;
+
+std::string NameOf(const FileEntry& entry) {
+  return entry.path.substr(entry.path.rfind('/') + 1);
+}
+
+bool IsApplicationId(std::string_view name) {
+  constexpr std::string_view kPrefix = "application_";
+  return name.starts_with(kPrefix) &&
+         name.find_first_not_of("0123456789_", kPrefix.size()) == std::string_view::npos;
+}
+
+}  // namespace
+
+JobHistory::JobHistory(JobHistoryOptions options, std::shared_ptr<FileSystem> file_system,
+                       const Clock* clock)
+    : options_(std::move(options)), file_system_(std::move(file_system)), clock_(clock) {}
+
+Status JobHistory::Scan() {
+  if (scanning_.test_and_set()) return Status::Ok();
+  Status status = ScanDone();
+  if (status.ok()) status = ScanStaging();
+  scanning_.clear();
+  return status;
+}
+
+Status JobHistory::ScanDone() {
+  ASSIGN_OR_RETURN(const std::vector<FileEntry> kept, List(options_.done_directory));
+  for (const FileEntry& entry : kept) {
+    const std::string id = NameOf(entry);
+    if (!IsApplicationId(id)) continue;
+    if (IsTooOld(entry.status)) {
+      RETURN_IF_ERROR(file_system_->Delete(entry.path, /*recursive=*/false).status());
+      MutexLock lock(mu_);
+      jobs_.erase(id);
+    } else if (!Knows(id)) {
+      if (const auto report = Read(entry.path); report.ok()) Remember(id, report->status);
+    }
+  }
+  return Status::Ok();
+}
+
+Status JobHistory::ScanStaging() {
+  ASSIGN_OR_RETURN(const std::vector<FileEntry> users, List(options_.staging_directory));
+  for (const FileEntry& user : users) {
+    const auto applications = List(user.path + "/.staging");
+    if (!applications.ok()) continue;
+    for (const FileEntry& application : *applications) {
+      const std::string id = NameOf(application);
+      if (!IsApplicationId(id) || Knows(id) || IsTooOld(application.status)) continue;
+      RETURN_IF_ERROR(Keep(id, application.path + "/report"));
+    }
+  }
+  return Status::Ok();
+}
+
+Status JobHistory::Keep(const std::string& id, const std::string& path) {
+  const auto original = file_system_->GetStatus(path);
+  if (!original.ok() || IsTooOld(*original)) return Status::Ok();
+  const auto report = Read(path);
+  if (!report.ok()) {
+    LOG_WARN("a report is left out path={}: {}", path, report.status());
+    return Status::Ok();
+  }
+  const std::string partial = options_.done_directory + "/.partial";
+  RETURN_IF_ERROR(file_system_->WriteFile(
+      partial, EncodeReport({.status = report->status, .detail = report->detail}),
+      {.overwrite = true, .permission = {0600}}));
+  RETURN_IF_ERROR(file_system_->SetTimes(partial, original->modification_time_ms, -1));
+  RETURN_IF_ERROR(
+      file_system_->Rename2(partial, options_.done_directory + "/" + id, {.overwrite = true}));
+  Remember(id, report->status);
+  return Status::Ok();
+}
+
+StatusOr<ProgramReport> JobHistory::Find(const std::string& id) const {
+  if (!IsApplicationId(id)) return InvalidArgumentError(id + " is no job's id");
+  if (auto kept = Read(options_.done_directory + "/" + id); kept.ok()) return kept;
+  ASSIGN_OR_RETURN(const std::vector<FileEntry> users, List(options_.staging_directory));
+  for (const FileEntry& user : users) {
+    auto report = Read(user.path + "/.staging/" + id + "/report");
+    if (report.ok() || report.status().code() == Code::kDataLoss) return report;
+  }
+  return NotFoundError("there is no report of " + id + " that " + file_system_->user() +
+                       " can read: the job still runs, its driver was killed, or it is too old");
+}
+
+std::vector<FinishedJob> JobHistory::Jobs() const {
+  std::vector<FinishedJob> jobs;
+  MutexLock lock(mu_);
+  for (const auto& [id, job] : jobs_) jobs.push_back(job);
+  std::ranges::sort(jobs, std::greater(), &FinishedJob::finish_ms);
+  return jobs;
+}
+
+StatusOr<ProgramReport> JobHistory::Read(const std::string& path) const {
+  ASSIGN_OR_RETURN(const std::string bytes, file_system_->ReadFile(path, kLargestReport));
+  return DecodeReport(bytes);
+}
+
+StatusOr<std::vector<FileEntry>> JobHistory::List(const std::string& directory) const {
+  auto entries = file_system_->ListStatus(directory);
+  if (entries.status().code() == Code::kNotFound) return std::vector<FileEntry>();
+  return entries;
+}
+
+bool JobHistory::IsTooOld(const FileStatus& file) const {
+  return file.modification_time_ms < clock_->WallMillis() - options_.max_age_ms;
+}
+
+bool JobHistory::Knows(const std::string& id) const {
+  MutexLock lock(mu_);
+  return jobs_.contains(id);
+}
+
+void JobHistory::Remember(const std::string& id, const ProgramStatus& status) {
+  MutexLock lock(mu_);
+  jobs_[id] = {id,
+               status.name.substr(0, kLongestName),
+               status.user.substr(0, kLongestName),
+               status.state,
+               status.start_ms,
+               status.finish_ms};
+}
+
+}  // namespace tusk::mapreduce

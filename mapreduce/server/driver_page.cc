@@ -1,0 +1,87 @@
+#include "mapreduce/server/driver_page.h"
+
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <fstream>
+#include <system_error>
+
+#include "common/base/log.h"
+#include "common/concurrent/start_thread.h"
+#include "common/config/engine_keys.h"
+#include "common/config/yarn_keys.h"
+#include "common/net/own_host.h"
+#include "mapreduce/history/job_page.h"
+
+namespace tusk::mapreduce {
+namespace {
+
+StatusOr<HostPort> AddressOf(const Configuration& configuration, const StringKey& key) {
+  ASSIGN_OR_RETURN(const std::string text, configuration.Get(key));
+  return ParseHostPort(text);
+}
+
+// A server that listens on any address is taken to be on the ResourceManager's host.
+std::string UrlOf(const Configuration& configuration, const StringKey& key,
+                  const std::string& path) {
+  auto address = AddressOf(configuration, key);
+  const auto manager = AddressOf(configuration, keys::kResourceManagerAddress);
+  if (!address.ok() || !manager.ok()) return "";
+  if (IsAnyHost(address->host))
+    address->host = IsAnyHost(manager->host) ? "localhost" : manager->host;
+  return "http://" + address->ToString() + path;
+}
+
+}  // namespace
+
+Status DriverPage::Start(const Configuration& configuration, const std::string& host,
+                         const Driver* driver) {
+  ASSIGN_OR_RETURN(file_, configuration.Get(keys::kJobPageFile));
+  ASSIGN_OR_RETURN(const int64_t port, configuration.Get(keys::kJobPagePort));
+  if (port < 0) return Status::Ok();
+  Status status = Listen({host, static_cast<int>(port)}, driver);
+  if (!status.ok() && port != 0) status = Listen({host, 0}, driver);
+  if (!status.ok()) LOG_WARN("the job has no page: {}", status);
+  return Status::Ok();
+}
+
+Status DriverPage::Listen(const HostPort& address, const Driver* driver) {
+  // Visitors get one thread and little memory: the driver has its program to run.
+  auto server =
+      std::make_unique<HttpServer>(HttpServerOptions{.bind = address,
+                                                     .threads = 1,
+                                                     .max_body_bytes = 0,
+                                                     .max_connections = 64,
+                                                     .send_timeout = std::chrono::seconds(5)});
+  server->Route("GET", "/", [driver](HttpRequest&) {
+    ProgramDetail detail;
+    const ProgramStatus status = driver->Snapshot(&detail);
+    return HttpResponse::Html(RenderJobPage(status, detail, Clock::Real()->WallMillis()));
+  });
+  try {
+    RETURN_IF_ERROR(server->Start());
+  } catch (const std::system_error& error) {
+    return NoThreadError(error);
+  }
+  url_ = "http://" + HostPort{address.host, server->port()}.ToString();
+  server_ = std::move(server);
+  return Status::Ok();
+}
+
+void DriverPage::Save(const ProgramStatus& last, const ProgramDetail& detail) const {
+  if (file_.empty()) return;
+  const std::string page = RenderJobPage(last, detail, last.finish_ms);
+  if (std::ofstream file(file_); file << page << std::flush) return;
+  std::fprintf(stderr, "cannot save the job's page in %s (tusk.job.page.file): %s\n", file_.c_str(),
+               std::strerror(errno));
+}
+
+std::string ProxyUrl(const Configuration& configuration, const std::string& application_id) {
+  return UrlOf(configuration, keys::kResourceManagerWebAddress, "/proxy/" + application_id + "/");
+}
+
+std::string HistoryUrl(const Configuration& configuration, const std::string& application_id) {
+  return UrlOf(configuration, keys::kHistoryWebAddress, "/jobhistory/job/" + application_id);
+}
+
+}  // namespace tusk::mapreduce

@@ -1,0 +1,36 @@
+// A driver's page over HTTP, and the addresses under which a cluster's users find it.
+//
+// A program does not fail for its page: whatever goes wrong here is a line in the log.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "common/config/configuration.h"
+#include "common/http/http_server.h"
+#include "mapreduce/engine/driver/driver.h"
+
+namespace tusk::mapreduce {
+
+class DriverPage {
+ public:
+  // Listens on `host`, as tusk.job.page.port says. Fails only for a key that cannot be read.
+  Status Start(const Configuration& configuration, const std::string& host, const Driver* driver);
+  // Returns "http://host:port", or nothing if there is no page.
+  const std::string& url() const { return url_; }
+  // Writes tusk.job.page.file, if that is set.
+  void Save(const ProgramStatus& last, const ProgramDetail& detail) const;
+
+ private:
+  Status Listen(const HostPort& address, const Driver* driver);
+
+  std::unique_ptr<HttpServer> server_;
+  std::string url_;
+  std::string file_;
+};
+
+// Both return nothing if the configuration names no proper address.
+std::string ProxyUrl(const Configuration& configuration, const std::string& application_id);
+std::string HistoryUrl(const Configuration& configuration, const std::string& application_id);
+
+}  // namespace tusk::mapreduce
