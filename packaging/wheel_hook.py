@@ -4,6 +4,7 @@ An installer puts the wheel's scripts into PREFIX/bin and its data into PREFIX, 
 an installation like any other, in which CMake and the shells find their files.
 """
 
+import importlib.util
 import platform
 import shutil
 import sys
@@ -22,6 +23,11 @@ class WheelHook(BuildHookInterface):
         self.scratch = tempfile.TemporaryDirectory(prefix="tusk-wheel-")
         prefix, scripts = Path(self.scratch.name, "prefix"), Path(self.scratch.name, "scripts")
         staged_tree.stage(prefix)
+        # The build's own requirement knows newer Pythons than Debian's cloudpickle does.
+        if (newer := importlib.util.find_spec("cloudpickle")) and newer.origin:
+            bundled = prefix / "lib/tusk/python/bundled/cloudpickle"
+            shutil.rmtree(bundled, ignore_errors=True)
+            shutil.copytree(Path(newer.origin).parent, bundled, ignore=shutil.ignore_patterns("__pycache__"))
         scripts.mkdir()
         for link in (prefix / "bin").iterdir():
             shutil.copy(prefix / "lib/tusk/bin/tusk-front", scripts / link.name)

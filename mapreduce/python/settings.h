@@ -15,6 +15,8 @@ inline constexpr char kInterpreterKey[] = "spark.pyspark.python";
 // The version that it must have ("3.11"), and the folder or zip file that holds the package.
 inline constexpr char kVersionKey[] = "spark.tusk.python.version";
 inline constexpr char kPackageKey[] = "spark.tusk.python.package";
+// Variables that it is started with: NAME=value, a line each.
+inline constexpr char kEnvironmentKey[] = "spark.tusk.python.environment";
 // The most bytes that one job may return; 0 means any number.
 inline constexpr char kMaxResultKey[] = "spark.driver.maxResultSize";
 

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <csignal>
+#include <set>
 #include <sstream>
 
 #include "common/concurrent/mutex.h"
@@ -30,11 +31,16 @@ if version == sys.argv[1]:
 )";
 
 // Equal strings have to hash alike in all workers of a program, so all get the same seed.
-std::vector<std::string> WorkerEnvironment() {
-  std::vector<std::string> variables{"PYTHONHASHSEED=0"};
-  for (char** variable = environ; *variable != nullptr; ++variable) {
-    if (!std::string_view(*variable).starts_with("PYTHONHASHSEED=")) variables.push_back(*variable);
-  }
+std::vector<std::string> WorkerEnvironment(const TaskContext& task) {
+  std::vector<std::string> variables;
+  std::set<std::string> names;
+  const auto add_if_new = [&](const std::string& variable) {
+    if (names.insert(variable.substr(0, variable.find('='))).second) variables.push_back(variable);
+  };
+  add_if_new("PYTHONHASHSEED=0");
+  std::istringstream given(task.Option(kEnvironmentKey).value_or(""));
+  for (std::string line; std::getline(given, line);) add_if_new(line);
+  for (char** variable = environ; *variable != nullptr; ++variable) add_if_new(*variable);
   return variables;
 }
 
@@ -73,7 +79,7 @@ class Daemon {
     ASSIGN_OR_RETURN(auto ends, Socket::Pair());
     const std::string wanted = task.Option(kVersionKey).value_or("");
     const SpawnOptions options{.argv = {"-c", kBoot, wanted, task.Option(kPackageKey).value_or("")},
-      .environment = WorkerEnvironment(), .stdout_to = Stdio::Descriptor(STDERR_FILENO), .pass_fds = {ends.second.fd()}};
+      .environment = WorkerEnvironment(task), .stdout_to = Stdio::Descriptor(STDERR_FILENO), .pass_fds = {ends.second.fd()}};
     ASSIGN_OR_RETURN(process_, SpawnPython(task.Option(kInterpreterKey).value_or(""), options));
     ends.second = {};  // Only then does its end show on our socket.
     channel_.emplace(std::move(ends.first));

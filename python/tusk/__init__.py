@@ -9,6 +9,7 @@ from tusk.conf import SparkConf
 from tusk.context import SparkContext
 from tusk.files import SparkFiles
 from tusk.rdd import RDD, RDDBarrier
+from tusk.serializers import CPickleSerializer, MarshalSerializer
 from tusk.status import SparkJobInfo, SparkStageInfo, StatusTracker
 from tusk.storagelevel import StorageLevel
 from tusk.taskcontext import BarrierTaskContext, BarrierTaskInfo, TaskContext
@@ -21,7 +22,9 @@ __all__ = [
     "BarrierTaskContext",
     "BarrierTaskInfo",
     "Broadcast",
+    "CPickleSerializer",
     "InheritableThread",
+    "MarshalSerializer",
     "RDDBarrier",
     "SparkConf",
     "SparkContext",

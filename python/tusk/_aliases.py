@@ -15,7 +15,7 @@ from tusk.errors import needs_spark
 
 _SAME = (
     "accumulators broadcast conf context errors files rdd resultiterable sql statcounter status storagelevel "
-    "taskcontext util"
+    "serializers taskcontext util"
 )
 _OURS = {f"pyspark.{name}": f"tusk.{name}" for name in _SAME.split()}
 _OURS.update({f"pyspark.core.{name}": f"tusk.{name}" for name in ("broadcast", "context", "files", "rdd", "status")})

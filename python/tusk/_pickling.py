@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copyreg
 import importlib.util
 import os
 import pickle
@@ -19,10 +20,29 @@ import cloudpickle  # noqa: E402
 
 BATCH_BYTES = 64 << 10
 # Small records take some twenty times more room as objects than pickled, so their number is limited too.
-BATCH_RECORDS = 4096
+BATCH_RECORDS = 1024
 MAX_MESSAGE_BYTES = 1000 << 20  # Between driver and runner.
 
 _pickling = threading.local()
+
+
+def _mend_cloudpickle_2() -> None:
+    """Debian 12's cloudpickle loses the fields of a dataclass and fails on a typing.NamedTuple."""
+    dataclasses: Any = importlib.import_module("dataclasses")
+    # These marks are compared by identity, so they must not be copied.
+    copyreg.pickle(dataclasses._FIELD_BASE, lambda mark: mark.name)
+    arguments_of = cloudpickle.cloudpickle_fast._class_getnewargs
+
+    def with_module(kind: type) -> tuple:
+        arguments = arguments_of(kind)
+        arguments[3]["__module__"] = kind.__module__
+        return arguments
+
+    cloudpickle.cloudpickle_fast._class_getnewargs = with_module
+
+
+if cloudpickle.__version__.startswith("2."):
+    _mend_cloudpickle_2()
 
 
 def dumps(value: Any) -> bytes:

@@ -8,7 +8,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from tusk._pickling import dumps_for_tasks, note_needed
-from tusk._worker.task import current_task
+from tusk._worker.task import Task, current_task
 from tusk.errors import PySparkRuntimeError
 
 if TYPE_CHECKING:
@@ -29,13 +29,15 @@ class Broadcast(Generic[T]):
         data = dumps_for_tasks(value, "a broadcast value", self._needed)
         self._link = sc._link
         self._id, self._size = int(sc._link.call("broadcast", data)[0]), len(data)
-        self._drop = weakref.finalize(self, sc._link.tell, "drop-broadcast", self._id)
-        self.__dict__["value"] = value
+        self._kept, self._data = sc._broadcasts, data
+        self._drop = weakref.finalize(self, _drop, sc, self._id)
 
     @cached_property
     def value(self) -> T:
         if hasattr(self, "_drop"):
-            raise self._gone()
+            if not self._drop.alive:
+                raise self._gone()
+            return pickle.loads(self._data)
         task = current_task()
         known = _loaded.get(self._id)
         value = known[0] if known else pickle.loads(task.ask("broadcast", self._id, self._size)[0])
@@ -43,12 +45,14 @@ class Broadcast(Generic[T]):
         return value
 
     def unpersist(self, blocking: bool = False) -> None:
-        """The value stays usable. Workers drop their copies by themselves; destroy() frees the runners' too."""
+        """Workers drop their copies at their next task, and load the value again if it is used."""
         self._refuse_in_tasks("unpersisted")
+        self._kept.discard(self._id)
 
     def destroy(self, blocking: bool = False) -> None:
         self._refuse_in_tasks("destroyed")
         self._drop()
+        self._data = b""
         self.__dict__.pop("value", None)
 
     def __getstate__(self) -> dict[str, int]:
@@ -56,6 +60,7 @@ class Broadcast(Generic[T]):
         if not self._drop.alive or self._link.ended:
             raise self._gone()
         note_needed(self)
+        self._kept.add(self._id)
         return {"_id": self._id, "_size": self._size}
 
     def _gone(self) -> Exception:
@@ -66,6 +71,12 @@ class Broadcast(Generic[T]):
             raise PySparkRuntimeError(f"[INVALID_BROADCAST_OPERATION] Broadcast can only be {operation} in driver.")
 
 
-def forget_unused_values(stage: int) -> None:
-    for number in [number for number, (_, used) in _loaded.items() if stage - used > STAGES_KEPT]:
-        del _loaded[number]
+def _drop(sc: SparkContext, number: int) -> None:
+    sc._broadcasts.discard(number)
+    sc._link.tell("drop-broadcast", number)
+
+
+def forget_unused_values(task: Task) -> None:
+    for number in list(_loaded):
+        if number not in task.job.broadcasts or task.stage - _loaded[number][1] > STAGES_KEPT:
+            del _loaded[number]

@@ -88,6 +88,7 @@ class SparkContext(Sources):
         self._site = call_site()
         self._on_cluster = self.master == "yarn"
         self._spill_bytes = settings.size(conf, "spark.python.worker.memory", "512m")
+        self._broadcasts: set[int] = set()
         self._checkpoint_folder: str | None = None
         self._to_checkpoint: weakref.WeakSet[Core] = weakref.WeakSet()
         with self._lock:
@@ -148,6 +149,12 @@ class SparkContext(Sources):
 
     def __reduce__(self) -> NoReturn:
         raise PySparkRuntimeError(ONLY_ON_DRIVER)
+
+    @property
+    def _jvm(self) -> NoReturn:
+        raise needs_spark("The JVM (sc._jvm, sc._jsc)")
+
+    _jsc = _jvm
 
     def getConf(self) -> SparkConf:
         return SparkConf(loadDefaults=False).setAll(self._conf.getAll())
@@ -283,6 +290,7 @@ class SparkContext(Sources):
             files_root="" if self._on_cluster else self._driver.files_root,
             python_files=self._added.python_files,
             module_path=[] if self._on_cluster else [os.path.abspath(entry) for entry in sys.path],
+            broadcasts=set(self._broadcasts),
             shim=SHIM in sys.path,
             spill_bytes=self._spill_bytes,
         )

@@ -9,8 +9,8 @@ class PySparkRuntimeError(PySparkException, RuntimeError):
     """The program has used something where, or when, it cannot be used."""
 
 
-class PySparkNotImplementedError(PySparkException, NotImplementedError):
-    """PySpark has this and Tusk has not."""
+class PySparkNotImplementedError(PySparkException, NotImplementedError, AttributeError):
+    """PySpark has this and Tusk has not. It is an AttributeError too, so that hasattr says no."""
 
 
 class SparkException(PySparkException):

@@ -64,8 +64,7 @@ class SparkSession:
         self.sparkContext.__exit__(*error)
 
     def __getattr__(self, name: str) -> NoReturn:
-        # Notebooks look for names such as _repr_html_ to show an object.
-        raise AttributeError(name) if name.startswith("_") else needs_spark(f"Spark SQL (spark.{name})")
+        raise needs_spark(f"Spark SQL (spark.{name})")
 
 
 SQLContext = SparkSession  # Older notebooks make one in their first cell, whether they use it or not.

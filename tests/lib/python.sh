@@ -5,6 +5,10 @@ sources=${python_tests%/tests/python}
 unset PYTHONHASHSEED PYSPARK_PYTHON PYSPARK_DRIVER_PYTHON TUSK_CONF_DIR
 export HADOOP_CONF_DIR=$scratch  # Until start_cluster there is no cluster, whatever this machine has.
 
+# The tests get an interpreter without any package, as a newcomer has it.
+python3 -m venv --without-pip "$scratch/venv"
+PATH=$scratch/venv/bin:$PATH
+
 # Runs modules or classes of tests/python with a plain interpreter, as `python program.py` would.
 run_python_tests() {
   PYTHONPATH=$(dirname "$TUSK_BIN")/python:$python_tests python3 -m unittest "$@"

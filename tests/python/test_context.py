@@ -10,6 +10,7 @@ import subprocess
 import tarfile
 import threading
 import time
+import typing
 from operator import add
 
 from session import DEEP, WithContext, alive, eventually
@@ -126,13 +127,55 @@ class BadInput(WithContext):
 
 
 class Features(WithContext):
-    settings = {"spark.task.maxFailures": 2, "spark.executorEnv.COURSE": "big data"}
+    settings = {"spark.task.maxFailures": 2, "spark.executorEnv.COURSE": "big data", "spark.executorEnv.TZ": "ABC-3"}
 
     def test_functions_are_pickled_when_pyspark_pickles_them(self):
         limit = 1
         late, early = self.sc.range(5).filter(lambda n: n < limit), self.sc.range(5).filter(lambda n: n < limit).cache()
         limit = 3
         self.assertEqual((late.count(), early.count()), (3, 1))
+        pairs, below_cache = late.keyBy(abs), early.map(abs)
+        pairs.collect()
+        limit = 4
+        early.unpersist()
+        self.assertEqual((pairs.groupByKey().count(), pairs.join(pairs).count(), below_cache.count()), (4, 4, 1))
+
+    def test_classes_of_the_program_travel_whole(self):
+        @dataclasses.dataclass
+        class Pet:
+            name: str
+
+        class Owner(typing.NamedTuple):
+            pet: Pet
+
+        owners = self.sc.parallelize([Owner(Pet("Rex"))])
+        self.assertEqual(
+            owners.map(lambda owner: (owner, dataclasses.asdict(owner.pet))).first(),
+            (Owner(Pet("Rex")), {"name": "Rex"}),
+        )
+
+    def test_longer_rows_join_by_their_first_fields(self):
+        rows = self.sc.parallelize(["a 1 x"]).map(str.split)
+        self.assertEqual(rows.join(rows).collect(), [("a", ("1", "1"))])
+
+    def test_a_failed_job_loses_no_accumulator_updates(self):
+        seen = self.sc.accumulator(0)
+        shuffled = self.sc.range(10).map(lambda _: seen.add(1)).distinct()
+        self.assertRaises(SparkException, shuffled.map(abs).count)
+        self.assertEqual((shuffled.count(), seen.value), (1, 10))
+
+    def test_a_broadcast_is_a_snapshot_that_workers_let_go(self):
+        items = [1]
+        shared = self.sc.broadcast(items)
+        items.append(2)
+        self.assertEqual([shared.value], self.sc.range(1).map(lambda _: shared.value).collect())
+        shared.unpersist()
+        self.assertEqual(
+            self.sc.range(9, numSlices=9).map(lambda _: len(__import__("tusk").broadcast._loaded)).sum(), 0
+        )
+
+    def test_workers_start_with_the_programs_variables(self):
+        self.assertEqual(self.sc.range(1).map(lambda _: time.tzname[0]).first(), "ABC")
 
     def test_the_cache_is_filled_by_take_and_cannot_be_changed(self):
         computed = self.sc.accumulator(0)

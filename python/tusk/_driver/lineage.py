@@ -27,7 +27,7 @@ def call_site() -> Site:
 
 
 def checked_partitions(count: int) -> int:
-    if not 1 <= count <= MAX_PARTITIONS:
+    if not 1 <= int(count) <= MAX_PARTITIONS:
         raise ValueError(f"Number of partitions ({count}) must be positive, and at most {MAX_PARTITIONS:,}.")
     return int(count)
 

@@ -43,7 +43,12 @@ def engine_settings(conf: SparkConf) -> dict[str, str]:
         raise needs_spark("The profiler (spark.python.profile)")
     interpreter = conf.get("spark.pyspark.python") or os.environ.get("PYSPARK_PYTHON")
     version = "%d.%d" % sys.version_info[:2]
+    # Each slot has a core, so numerical libraries shall not start a thread for each of the machine's.
+    variables = {"OMP_NUM_THREADS": os.environ.get("OMP_NUM_THREADS", "1"), **conf._below("spark.executorEnv.")}
     settings = {
+        "spark.tusk.python.environment": "\n".join(
+            f"{name}={value}" for name, value in variables.items() if "\n" not in value
+        ),
         "mapreduce.job.name": conf.get("spark.app.name"),
         "spark.pyspark.python": interpreter or f"{sys.executable}:python{version}:python3",
         "spark.tusk.python.version": version,

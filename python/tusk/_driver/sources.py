@@ -9,6 +9,7 @@ import pickle
 import re
 from collections.abc import Callable, Iterable
 from functools import partial
+from itertools import groupby
 from typing import TYPE_CHECKING, Any, cast
 
 from tusk._driver.lineage import Node, Split, call_site, checked_partitions
@@ -130,15 +131,17 @@ class Sources:
     newAPIHadoopFile = hadoopFile
     newAPIHadoopRDD = hadoopRDD
 
-    def _path(self, path: str) -> str:
+    def _path(self, path: str, pattern: bool = False) -> str:
         """Without a cluster, a relative path begins at the folder in which the program is now."""
         path = os.fspath(path)
         if not path:
             raise ValueError("Can not create a Path from an empty string")
-        return path if self._on_cluster or re.match(r"\w+:/", path) else os.path.abspath(path)
+        if self._on_cluster or re.match(r"(\w+:)?/", path):
+            return path
+        return os.path.normpath(os.path.join(_literally(os.getcwd()) if pattern else os.getcwd(), path))
 
     def _paths(self, names: str) -> list[str]:
-        return [self._path(path) for path in re.split(r",(?![^{]*})", os.fspath(names))]
+        return [self._path(path, pattern=True) for path in re.split(r",(?![^{]*})", os.fspath(names))]
 
     def _source(self, kind: str, read: Callable, find_splits: Callable[[], list[Split]]) -> RDD:
         site, link = call_site(), self._link
@@ -152,7 +155,9 @@ class Sources:
     def _splits(
         self, paths: list[str], options: dict[str, str], record_bytes: int = 1, at_least: int = 0
     ) -> list[tuple[str, Split]]:
-        fields = self._link.call("splits", paths, options, record_bytes, at_least)
+        fields = []
+        for _, of_one_file_system in groupby(paths, lambda path: re.findall(r"^\w+:(?://[^/]*)?", path)):
+            fields += self._link.call("splits", list(of_one_file_system), options, record_bytes, at_least)
         rows = (fields[at : at + 4] for at in range(0, len(fields), 4))
         return [(os.fsdecode(uri), Split(data, hosts.split(), int(length))) for data, uri, hosts, length in rows]
 
@@ -180,12 +185,17 @@ class Sources:
     def _checkpointed(self, folder: str) -> RDD:
         """Reads each file of a checkpoint as one partition. The order is that of their numbers, however long."""
         files = sorted(
-            self._splits([re.sub(r"[][*?{}\\]", r"\\\g<0>", folder)], WHOLE_FILES),
+            self._splits([_literally(folder)], WHOLE_FILES),
             key=lambda file: (len(file[0]), file[0]),
         )
         return self._source(
             "ReliableCheckpointRDD", partial(formats.read_pickles, {}), lambda: [split for _, split in files]
         )
+
+
+def _literally(path: str) -> str:
+    """Returns the pattern that matches only this path."""
+    return re.sub(r"[][*?{}\\]", r"\\\g<0>", path)
 
 
 def _gather(files: list[tuple[str, Split]], count: int) -> list[Split]:

@@ -44,6 +44,7 @@ class Core:
         self._making = threading.RLock()
         self._before: Core | None = None  # In a pipeline, this RDD is _step applied to that one.
         self._step: Any = None
+        self._begins_pipeline = False  # The functions before it stay as they were pickled, even after unpersist.
         self._barrier = False
         self._name: str | None = None
         self._checkpoint_file: str | None = None
@@ -56,6 +57,7 @@ class Core:
     def _then(self, step: Callable, f: Callable, keeps_keys: bool) -> RDD:
         child = type(self._rdd)(self.ctx, None, self.partitioner if keeps_keys else None)
         child._before, child._step = self, partial(step, call_site(), f)
+        child._begins_pipeline = self.is_cached
         return child
 
     def _derive(
@@ -80,7 +82,9 @@ class Core:
         steps, barrier, first = [], False, self
         while first._before is not None and (first is self or not (first.is_cached or first.is_checkpointed)):
             steps.append(first._step)
-            barrier, first = barrier or first._barrier, first._before
+            barrier, begins, first = barrier or first._barrier, first._begins_pipeline, first._before
+            if begins:
+                break
         parent = first._node()
         compute = partial(_run_pipeline, parent.id, steps[::-1], barrier)
         return Node(

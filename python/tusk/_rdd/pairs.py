@@ -93,7 +93,13 @@ class Pairs(Sampling):
     def _towards(self, partitioner: Partitioner) -> Dependency:
         if self.partitioner == partitioner:
             return Dependency(self._node(), "alike")
-        return Dependency(self._node(), "shuffle", partial(write_pairs, call_site(), *partitioner))
+        # A pipeline that has run before is pickled anew, with its variables as they are now.
+        stale = self._made is not None and self._before is not None and not self.is_cached
+        return Dependency(
+            (self.mapPartitions(iter) if stale else self)._node(),
+            "shuffle",
+            partial(write_pairs, call_site(), *partitioner),
+        )
 
     def partitionBy(self, numPartitions: int | None, partitionFunc: Callable = portable_hash) -> RDD:
         """Moves each pair into partition partitionFunc(key) % numPartitions."""
@@ -161,7 +167,8 @@ class Pairs(Sampling):
         sides, wanted = [self, *others], self.partitioner
         if not wanted or count not in (None, wanted.numPartitions) or any(side.partitioner != wanted for side in sides):
             wanted = self._partitioner(count, portable_hash, sides)
-        dependencies = [side._towards(wanted) for side in sides]
+        # As in PySpark, a record may be any row: mapValues takes its first two fields.
+        dependencies = [side.mapValues(_same)._towards(wanted) for side in sides]
         unshuffled = [parent.id if kind == "alike" else None for parent, kind, _ in dependencies]
         return self._derive("CoGroupedRDD", partial(_cogroup, unshuffled), wanted.numPartitions, dependencies, wanted)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import gc
-import importlib
+import importlib.machinery
 import os
 import pickle
 import sys
@@ -23,8 +23,8 @@ MAX_TRACEBACK = 32 << 10
 
 
 def serve(channel: Channel) -> None:
-    # Tasks make millions of tuples and lists and hardly a cycle: by default the collector would look every 700.
-    gc.set_threshold(50_000, 10, 10)
+    # Tasks make millions of tuples and lists and few cycles, so the collector looks less often than by default.
+    gc.set_threshold(2000, 10, 50)
     sys.setrecursionlimit(4000)  # Each RDD between two shuffles may take a few frames.
     start_folder = os.getcwd()
     while True:
@@ -42,7 +42,6 @@ def serve(channel: Channel) -> None:
         for stream in (sys.stdout, sys.stderr):
             with contextlib.suppress(Exception):
                 stream.flush()
-        forget_unused_values(task.stage)
         if memory.resident_bytes() > max(task.spill_bytes // 2, 16 << 20):
             memory.give_back()
         task.end(*last)
@@ -51,14 +50,14 @@ def serve(channel: Channel) -> None:
 def _prepare(task: Task, start_folder: str) -> None:
     """Gives the worker what the program has set and added so far."""
     job = task.job
+    forget_unused_values(task)
     os.environ.update(job.environment)
     SparkFiles._root = root = job.files_root or start_folder
     for added in job.files:
         if not os.path.lexists(os.path.join(root, added.name)):
             place_file(root, added.name, task.ask("broadcast", added.broadcast, added.size)[0], added.packed)
-    first = [root, *(os.path.join(root, name) for name in job.python_files)] + ([SHIM] if job.shim else [])
-    sys.path[:0] = [entry for entry in reversed(first) if entry not in sys.path]
-    sys.path += [entry for entry in job.module_path if entry not in sys.path]
+    first = [*[SHIM] * job.shim, *(os.path.join(root, name) for name in job.python_files), root, *job.module_path]
+    sys.path[:] = dict.fromkeys([*first, *sys.path])
     # Only folders can have changed. importlib.invalidate_caches would read every zip file again.
     for finder in sys.path_importer_cache.values():
         if isinstance(finder, importlib.machinery.FileFinder):

@@ -36,6 +36,8 @@ def portable_hash(x: Any) -> int:
     own = hash(x)  # This raises for what cannot be a key.
     if isinstance(x, frozenset):
         return hash(frozenset(map(portable_hash, x)))
+    if isinstance(x, range):
+        return hash((len(x), *x[:2]))
     if isinstance(x, type):
         return hash(x.__name__)
     if (

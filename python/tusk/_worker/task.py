@@ -30,6 +30,7 @@ class JobSettings(NamedTuple):
     python_files: list[str]
     module_path: list[str]
     shim: bool
+    broadcasts: set[int]  # Workers may keep these values.
     spill_bytes: int
 
 
