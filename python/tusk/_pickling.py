@@ -36,6 +36,7 @@ def _mend_cloudpickle_2() -> None:
     def with_module(kind: type) -> tuple:
         arguments = arguments_of(kind)
         arguments[3]["__module__"] = kind.__module__
+        arguments[3].pop("__slots__", None)
         return arguments
 
     cloudpickle.cloudpickle_fast._class_getnewargs = with_module

@@ -108,7 +108,9 @@ class Jobs:
             job.show("")
         if self.tell_warnings and job.warning not in self._warned:
             self._warned.add(job.warning)
-            print(f"warning: {job.warning}", file=sys.stderr)
+            # The engine passes such bytes on, and the workers replace them.
+            warning = job.warning.replace("they were read as they are", "in strings U+FFFD stands in their place")
+            print(f"warning: {warning}", file=sys.stderr)
         if self.tell_summaries:
             print(job.summary(self._mode), file=sys.stderr)
         return _unpack(results)
