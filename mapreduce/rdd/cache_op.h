@@ -94,11 +94,6 @@ class CachedRecords final : public mapreduce::CachedPartition {
     }
     return Status::Ok();
   }
-  void Clear() {
-    arrays_ = {};
-    count_ = 0;
-    bytes_ = 0;
-  }
 
  private:
   using Array = std::vector<T, mapreduce::HugePageAllocator<T>>;
@@ -117,6 +112,18 @@ class CachedRecords final : public mapreduce::CachedPartition {
   int64_t bytes_ = 0;
 };
 
+// A cached partition of a serialized storage level: the chunks that would lie on disk.
+struct CachedChunks final : mapreduce::CachedPartition {
+  int64_t memory_bytes() const override { return bytes; }
+  Status Encode(const std::function<Status(std::string_view)>& append) const override {
+    for (const std::string& chunk : chunks) RETURN_IF_ERROR(append(chunk));
+    return Status::Ok();
+  }
+
+  std::vector<std::string> chunks;
+  int64_t bytes = 0;
+};
+
 // T is what the parent pushes and what is cached: views do not get here (Rdd::Cache owns them
 // first).
 template <class T>
@@ -124,7 +131,8 @@ struct CacheOp final : Stage<T> {
   static constexpr const char* kKind = "Cache";
   using In = T;
   using Out = T;
-  static std::unique_ptr<Operator> Decode(Reader&) { return std::make_unique<CacheOp>(); }
+  static std::unique_ptr<Operator> Decode(Reader& in) { return MakeOperator<CacheOp>(in); }
+  explicit CacheOp(Reader& in) { in.Raw(&serialized); }
 
   Status RunTask(TaskContext& task, Inputs& inputs) override {
     level = inputs.storage();
@@ -143,7 +151,7 @@ struct CacheOp final : Stage<T> {
   }
 
   Status Push(std::span<const T> batch) override {
-    if (gathering) {
+    if (gathering && !serialized) {
       const int64_t bytes = records->BytesFor(batch);
       if (share->Grow(bytes)) {
         records->Add(batch, bytes);
@@ -151,7 +159,7 @@ struct CacheOp final : Stage<T> {
         RETURN_IF_ERROR(GiveUpMemory());
       }
     }
-    if (disk != nullptr) RETURN_IF_ERROR(AppendToDisk(batch));
+    if (disk != nullptr || (gathering && serialized)) RETURN_IF_ERROR(KeepEncoded(batch));
     return next_stage()->Push(batch);
   }
 
@@ -160,6 +168,7 @@ struct CacheOp final : Stage<T> {
 
   Status PushMemory(TaskContext& task,
                     const std::shared_ptr<const mapreduce::CachedPartition>& cached) {
+    if (serialized) return cached->Encode([this](std::string_view c) { return PushChunk(c); });
     return static_cast<const CachedRecords<T>&>(*cached).ForEachBatch(
         [&](std::span<const T> batch) -> Status {
           RETURN_IF_ERROR(task.Check());
@@ -168,21 +177,25 @@ struct CacheOp final : Stage<T> {
   }
 
   Status PushDisk(mapreduce::CachedBlockReader& reader) {
-    std::vector<T> batch;
     while (true) {
       ASSIGN_OR_RETURN(const std::optional<std::string> chunk, reader.Next());
       if (!chunk.has_value()) return Status::Ok();
       this->task_->counters().Add(mapreduce::counter::kFileSystemGroup,
                                   mapreduce::counter::kFileBytesRead,
                                   static_cast<int64_t>(chunk->size()));
-      Reader in(*chunk);
-      uint64_t count = 0;
-      in.Varint(&count);
-      batch.resize(std::min<uint64_t>(count, kBatchRecords));
-      for (T& record : batch) Codec<T>::Decode(in, record);
-      if (!in.ok() || !in.AtEnd()) return DataLossError("a cached partition does not decode");
-      RETURN_IF_ERROR(next_stage()->Push(batch));
+      RETURN_IF_ERROR(PushChunk(*chunk));
     }
+  }
+
+  Status PushChunk(std::string_view chunk) {
+    RETURN_IF_ERROR(this->task_->Check());
+    Reader in(chunk);
+    uint64_t count = 0;
+    in.Varint(&count);
+    decoded.resize(std::min<uint64_t>(count, kBatchRecords));
+    for (T& record : decoded) Codec<T>::Decode(in, record);
+    if (!in.ok() || !in.AtEnd()) return DataLossError("a cached partition does not decode");
+    return next_stage()->Push(decoded);
   }
 
   Status OpenDisk() {
@@ -190,9 +203,25 @@ struct CacheOp final : Stage<T> {
     return Status::Ok();
   }
 
-  Status AppendToDisk(std::span<const T> batch) {
+  Status KeepEncoded(std::span<const T> batch) {
     return CachedRecords<T>::EncodeInChunks(
-        batch, [this](std::string_view chunk) { return AppendChunk(chunk); });
+        batch, [this](std::string_view chunk) { return KeepChunk(chunk); });
+  }
+
+  Status KeepChunk(std::string_view chunk) {
+    const auto bytes = static_cast<int64_t>(chunk.size() + sizeof(std::string));
+    if (gathering && share->Grow(bytes)) {
+      chunks->chunks.emplace_back(chunk);
+      chunks->bytes += bytes;
+      return Status::Ok();
+    }
+    if (gathering) RETURN_IF_ERROR(GiveUpMemory());
+    return disk != nullptr ? AppendChunk(chunk) : Status::Ok();
+  }
+
+  std::shared_ptr<const mapreduce::CachedPartition> TakeGathered() {
+    if (serialized) return std::move(chunks);
+    return std::move(records);
   }
 
   Status AppendChunk(std::string_view chunk) {
@@ -207,12 +236,12 @@ struct CacheOp final : Stage<T> {
   // No room: what was gathered goes to disk, or is recomputed the next time.
   Status GiveUpMemory() {
     gathering = false;
+    const auto gathered = TakeGathered();
     if (level.disk) {
       RETURN_IF_ERROR(OpenDisk());
       RETURN_IF_ERROR(
-          records->Encode([this](std::string_view chunk) { return AppendChunk(chunk); }));
+          gathered->Encode([this](std::string_view chunk) { return AppendChunk(chunk); }));
     }
-    records->Clear();
     share->Clear();
     return Status::Ok();
   }
@@ -220,7 +249,7 @@ struct CacheOp final : Stage<T> {
   Status Keep() {
     if (disk != nullptr) return disk->Commit();
     if (gathering) {
-      this->task_->blocks().Put(node, this->partition_, level, std::move(records), share->Detach());
+      this->task_->blocks().Put(node, this->partition_, level, TakeGathered(), share->Detach());
     }
     return Status::Ok();
   }
@@ -230,6 +259,9 @@ struct CacheOp final : Stage<T> {
   std::optional<mapreduce::MemoryShare> share;
   std::shared_ptr<CachedRecords<T>> records = std::make_shared<CachedRecords<T>>();
   std::unique_ptr<mapreduce::CachedBlockWriter> disk;
+  std::shared_ptr<CachedChunks> chunks = std::make_shared<CachedChunks>();
+  std::vector<T> decoded;
+  bool serialized = false;
   bool gathering = false;
 };
 

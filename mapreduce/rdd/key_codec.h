@@ -176,4 +176,40 @@ void EncodeKey(const K& key, std::string* out) {
   AppendKey(key, out);
 }
 
+// Writes a key for people: its parts in brackets, and "?" for what has no text.
+template <class K>
+void AppendKeyText(const K& key, std::string* out) {
+  [[maybe_unused]] const auto append_part = [out, begin = out->size() + 1](const auto& part) {
+    if (out->size() > begin) out->append(", ");
+    AppendKeyText(part, out);
+  };
+  if constexpr (HasText<K> && !internal::kTuple<K>) {
+    Writable<K>::AppendText(key, out);
+  } else if constexpr (std::is_enum_v<K>) {
+    AppendKeyText(static_cast<int64_t>(key), out);
+  } else if constexpr (internal::kSequence<K>) {
+    out->push_back('[');
+    for (const auto& element : key) append_part(element);
+    out->push_back(']');
+  } else if constexpr (internal::kTuple<K> || (internal::HasParts<K> && !IsWritable<K>)) {
+    out->push_back('(');
+    std::apply([&](const auto&... parts) { (append_part(parts), ...); }, internal::PartsOf(key));
+    out->push_back(')');
+  } else {
+    out->push_back('?');
+  }
+}
+
+template <class K>
+std::string TextOfKey(std::string_view bytes) {
+  if constexpr (Serializable<K> && std::is_default_constructible_v<K>) {
+    if (K key{}; DecodeKey(bytes, &key)) {
+      std::string text;
+      AppendKeyText(key, &text);
+      return text;
+    }
+  }
+  return "?";
+}
+
 }  // namespace tusk::rdd

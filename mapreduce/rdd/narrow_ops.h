@@ -17,11 +17,8 @@ struct MapOp final : Stage<T> {
   static constexpr const char* kKind = "Map";
   using In = T;
   using Out = U;
-  static std::unique_ptr<Operator> Decode(Reader& in) {
-    auto op = std::make_unique<MapOp>();
-    op->function.DecodeFrom(in);
-    return op;
-  }
+  static std::unique_ptr<Operator> Decode(Reader& in) { return MakeOperator<MapOp>(in); }
+  explicit MapOp(Reader& in) { function.DecodeFrom(in); }
 
   Status Push(std::span<const T> in) override {
     while (!in.empty()) {
@@ -60,11 +57,8 @@ struct FilterOp final : Stage<T> {
   static constexpr const char* kKind = "Filter";
   using In = T;
   using Out = T;
-  static std::unique_ptr<Operator> Decode(Reader& in) {
-    auto op = std::make_unique<FilterOp>();
-    op->function.DecodeFrom(in);
-    return op;
-  }
+  static std::unique_ptr<Operator> Decode(Reader& in) { return MakeOperator<FilterOp>(in); }
+  explicit FilterOp(Reader& in) { function.DecodeFrom(in); }
 
   Status Push(std::span<const T> in) override {
     T* __restrict out = buffer.Need(in.size());
@@ -111,11 +105,8 @@ struct FlatMapOp final : Stage<T> {
   static constexpr const char* kKind = "FlatMap";
   using In = T;
   using Out = U;
-  static std::unique_ptr<Operator> Decode(Reader& in) {
-    auto op = std::make_unique<FlatMapOp>();
-    op->function.DecodeFrom(in);
-    return op;
-  }
+  static std::unique_ptr<Operator> Decode(Reader& in) { return MakeOperator<FlatMapOp>(in); }
+  explicit FlatMapOp(Reader& in) { function.DecodeFrom(in); }
 
   Status Push(std::span<const T> in) override {
     emitter.stage = static_cast<Stage<U>*>(this->next());
@@ -147,11 +138,8 @@ struct MapPartitionsOp final : Stage<T> {
   static constexpr const char* kKind = "MapPartitions";
   using In = T;
   using Out = U;
-  static std::unique_ptr<Operator> Decode(Reader& in) {
-    auto op = std::make_unique<MapPartitionsOp>();
-    op->function.DecodeFrom(in);
-    return op;
-  }
+  static std::unique_ptr<Operator> Decode(Reader& in) { return MakeOperator<MapPartitionsOp>(in); }
+  explicit MapPartitionsOp(Reader& in) { function.DecodeFrom(in); }
 
   Status Push(std::span<const T> in) override {
     if (!share.has_value()) share.emplace(&this->task_->memory());

@@ -28,22 +28,60 @@ using mapreduce::TaskContext;
 
 // The task whose function runs on this thread; Broadcast<T>::value() asks it. Null in the driver.
 TUSK_EXPORT TaskContext* CurrentTask();
-TUSK_EXPORT void SetCurrentTask(TaskContext* task);
 
 // Runs in a task: everything of this interface begins so.
-struct TaskOperator : Operator {
-  Status Run(TaskContext& task, Inputs& inputs) override {
-    SetCurrentTask(&task);
-    task_ = &task;
-    partition_ = inputs.partition();
-    return RunTask(task, inputs);
-  }
+struct TUSK_EXPORT TaskOperator : Operator {
+  Status Run(TaskContext& task, Inputs& inputs) override;
   virtual Status RunTask(TaskContext& task, Inputs& inputs) { return Operator::Run(task, inputs); }
 
  protected:
   TaskContext* task_ = nullptr;
   int partition_ = 0;
+  std::string result_;  // What the sink of an action returns to the program.
 };
+
+// Unlike make_unique, this does not make the compiler build a unique_ptr for each operator's type.
+template <class Op, class... A>
+std::unique_ptr<Operator> MakeOperator(A&... args) {
+  return std::unique_ptr<Operator>(new Op(args...));
+}
+
+template <class Op>
+mapreduce::OpSpec SpecOf(std::string bound = {}) {
+  return {mapreduce::DescriptorOf<Op>(), std::move(bound)};
+}
+
+template <class T>
+bool DecodeWhole(std::string_view bytes, T* value) {
+  Reader in(bytes);
+  Codec<T>::Decode(in, *value);
+  return in.ok() && in.AtEnd();
+}
+
+// Writes what Codec<Owned<T>> would, without copying what views point to.
+template <class T>
+void EncodeOwned(const T& value, Writer& out) {
+  if constexpr (std::is_same_v<T, Owned<T>>) {
+    Codec<T>::Encode(value, out);
+  } else if constexpr (std::is_same_v<T, std::string_view>) {
+    out.String(value);
+  } else if constexpr (requires { value.second; }) {
+    EncodeOwned(value.first, out);
+    EncodeOwned(value.second, out);
+  } else {
+    Codec<Owned<T>>::Encode(Owned<T>(value), out);
+  }
+}
+
+// Calls a function that either changes `sum` in place or returns the new sum.
+template <class F, class Sum, class T>
+void FoldInto(const F& function, Sum& sum, const T& value) {
+  if constexpr (std::is_void_v<decltype(function(sum, value))>) {
+    function(sum, value);
+  } else {
+    sum = function(sum, value);
+  }
+}
 
 // Takes batches of T. A batch and what its views point to live until Push returns.
 template <class T>

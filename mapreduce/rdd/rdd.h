@@ -24,9 +24,10 @@
 
 #include "mapreduce/rdd/bind.h"
 #include "mapreduce/rdd/cache_op.h"
+#include "mapreduce/rdd/combine_ops.h"
+#include "mapreduce/rdd/keyed_node.h"
 #include "mapreduce/rdd/narrow_ops.h"
 #include "mapreduce/rdd/rdd_node.h"
-#include "mapreduce/rdd/shuffle_ops.h"
 #include "mapreduce/rdd/sinks.h"
 #include "mapreduce/rdd/sources.h"
 
@@ -71,6 +72,46 @@ consteval bool ViewsOutliveTheirStrings() {
   }
 }
 
+// Returns what Function::DecodeFrom reads.
+template <class... S>
+std::string BoundFunction(const std::tuple<S...>& values, const Where& where) {
+  Writer out;
+  out.String(PlaceOf(where));
+  Codec<std::tuple<S...>>::Encode(values, out);
+  return out.Take();
+}
+
+template <class K, class V>
+EncodedInput AsPairs(const Rdd<std::pair<K, V>>& pairs) {
+  return {pairs.node(), SpecOf<PairEncoder<K, V>>()};
+}
+template <class T>
+EncodedInput AsValues(const Rdd<T>& records) {
+  return {records.node(), SpecOf<ValueEncoder<T>>()};
+}
+
+// Lets the equal keys of collections of pairs meet in `step`, which gives values of U.
+template <class U, class K, class V, class... Others>
+Rdd<Owned<std::pair<K, U>>> MeetByKey(const char* name, KeyedStep step, const Partitioning& to,
+                                      const Where& where, const Rdd<std::pair<K, V>>& first,
+                                      const Rdd<Others>&... others) {
+  static_assert((std::is_same_v<Owned<typename Others::first_type>, Owned<K>> && ...),
+                "Join: both sides need the same key type");
+  return Rdd<Owned<std::pair<K, U>>>(
+      AddKeyed({name, step, SpecOf<PairDecoder<K, U>>(), to, &typeid(Owned<K>)},
+               {AsPairs(first), AsPairs(others)...}, where));
+}
+
+// Combines the values of each key by a Rule (combine_ops.h), whose bound bytes are `rule`.
+template <class Rule, class K, class V>
+auto CombineByRule(const Rdd<std::pair<K, V>>& pairs, const std::string& rule,
+                   const Partitioning& to, const Where& where) {
+  return Rdd<std::pair<Owned<K>, typename Rule::Sum>>(
+      AddKeyed({Rule::kKind, KeyedStep::kAscending, SpecOf<MergingDecoder<Rule, Owned<K>>>(rule),
+                to, &typeid(Owned<K>)},
+               {{pairs.node(), SpecOf<CombiningEncoder<Rule, K, V>>(rule)}}, where));
+}
+
 }  // namespace rdd
 
 template <class T>
@@ -105,7 +146,7 @@ class Rdd {
     TUSK_CHECK_FUNCTION(F, "Filter");
     constexpr bool fits = std::is_invocable_v<F, const S&..., const T&>;
     TUSK_CHECK_TAKES(F, fits, "Filter");
-    return Narrow<rdd::FilterOp<F, T, S...>, F, T, fits>(bound.values, where);
+    return Narrow<rdd::FilterOp<F, T, S...>, F, T, fits>(bound.values, where, {.keeps_keys = true});
   }
 
   // f(record, Emitter<U>&), with U named: FlatMap<std::string_view>(...); or f(record) that returns
@@ -152,16 +193,17 @@ class Rdd {
     TUSK_CHECK_TAKES(F, fits, "MapValues");
     using U = typename decltype(rdd::ResultTag<F, Value, S...>())::type;
     return Narrow<rdd::MapOp<OnValue<F, U, S...>, T, std::pair<Key, U>, S...>, F, std::pair<Key, U>,
-                  fits>(bound.values, where);
+                  fits>(bound.values, where, {.name = "MapValues", .keeps_keys = true});
   }
 
   // On pairs: f(a, b) must not mind order and grouping. `partitions` 0: as many as this has.
   template <class F>
-  auto ReduceByKey(F f, int partitions = 0, Where where = Where::current()) const {
+  auto ReduceByKey(F f, const Partitioning& partitions = {}, Where where = Where::current()) const {
     return ReduceByKey(Bound<>{}, f, partitions, where);
   }
   template <class... S, class F>
-  auto ReduceByKey(Bound<S...> bound, F, int partitions = 0, Where where = Where::current()) const {
+  auto ReduceByKey(Bound<S...> bound, F, const Partitioning& partitions = {},
+                   Where where = Where::current()) const {
     static_assert(kIsPair, "ReduceByKey works on an Rdd of std::pair<K, V>: Map to pairs first");
     TUSK_CHECK_FUNCTION(F, "ReduceByKey");
     using K = Owned<Key>;
@@ -173,31 +215,27 @@ class Rdd {
     if constexpr (kIsPair && CaptureFree<F> && fits) {
       static_assert(Serializable<K> && Serializable<V>,
                     "ReduceByKey: keys and values travel: give their types a Codec");
-      const std::string function = BoundFunction(bound.values, where);
-      const auto* writer = mapreduce::DescriptorOf<rdd::CombineShuffleOp<F, Key, V, S...>>();
       static_assert(std::is_same_v<Value, V>,
                     "ReduceByKey: the values must own their bytes: use std::string");
-      return Rdd<std::pair<K, V>>(
-          rdd::AddShuffled({{node_, {writer, function}}},
-                           mapreduce::DescriptorOf<rdd::ReduceByKeyOp<F, K, V, S...>>(), function,
-                           partitions, where));
+      return rdd::CombineByRule<rdd::ReduceRule<F, V, S...>>(
+          *this, rdd::BoundFunction(bound.values, where), partitions, where);
     } else {
       return Rdd<std::pair<K, V>>(node_);
     }
   }
 
-  // On pairs: every pair of values of equal keys. This side's values of one key are held in memory.
+  // On pairs: every pair of values of equal keys. This side's values of one key are held, on disk
+  // if need be.
   template <class K2, class W>
-  auto Join(const Rdd<std::pair<K2, W>>& other, int partitions = 0,
+  auto Join(const Rdd<std::pair<K2, W>>& other, const Partitioning& partitions = {},
             Where where = Where::current()) const {
     static_assert(kIsPair, "Join works on an Rdd of std::pair<K, V>: Map to pairs first");
-    static_assert(std::is_same_v<Owned<K2>, Owned<Key>>, "Join: both sides need the same key type");
-    using K = Owned<Key>;
-    using V = Owned<Value>;
-    return Rdd<std::pair<K, std::pair<V, Owned<W>>>>(rdd::AddShuffled(
-        {{node_, {mapreduce::DescriptorOf<rdd::PairShuffleOp<Key, Value>>(), {}}},
-         {other.node(), {mapreduce::DescriptorOf<rdd::PairShuffleOp<K2, W>>(), {}}}},
-        mapreduce::DescriptorOf<rdd::JoinOp<K, V, Owned<W>>>(), {}, partitions, where));
+    if constexpr (kIsPair) {
+      return rdd::MeetByKey<std::pair<Value, W>>("Join", rdd::KeyedStep::kJoin, partitions, where,
+                                                 *this, other);
+    } else {
+      return Rdd<std::pair<Key, std::pair<Value, Owned<W>>>>(node_);
+    }
   }
 
   // Kept after it was computed the first time: in memory, in disk mode on the runners' disks.
@@ -207,10 +245,13 @@ class Rdd {
   Rdd<Owned<T>> Persist(mapreduce::StorageLevel level, Where where = Where::current()) const {
     static_assert(Serializable<Owned<T>>, "Cache: give the record type a Codec");
     if constexpr (std::is_same_v<T, Owned<T>>) {
-      return Rdd<T>(
-          rdd::AddNarrow(node_, mapreduce::DescriptorOf<rdd::CacheOp<T>>(), {}, where, level));
+      return Rdd<T>(rdd::AddNarrow(node_, mapreduce::DescriptorOf<rdd::CacheOp<T>>(),
+                                   Encoded(level.serialized), where,
+                                   {.keeps_keys = true, .storage = level}));
     } else {
-      return Map([](const T& record) { return Owned<T>(record); }, where).Persist(level, where);
+      return Narrow<rdd::MapOp<Own, T, Owned<T>>, Own, Owned<T>>(std::tuple<>(), where,
+                                                                 {.keeps_keys = true})
+          .Persist(level, where);
     }
   }
   void Unpersist() const {
@@ -221,19 +262,8 @@ class Rdd {
 
   StatusOr<std::vector<Owned<T>>> Collect(Where where = Where::current()) const {
     static_assert(Serializable<Owned<T>>, "Collect: give the record type a Codec");
-    ASSIGN_OR_RETURN(const mapreduce::JobResult result,
-                     Act<rdd::CollectOp<T>>({}, "Collect", where));
-    std::vector<Owned<T>> records;
-    for (const std::string& bytes : result.results) {
-      Reader in(bytes);
-      while (!in.AtEnd() && in.ok()) {
-        Owned<T> record{};
-        Codec<Owned<T>>::Decode(in, record);
-        records.push_back(std::move(record));
-      }
-      if (!in.ok()) return DataLossError("a collected record does not decode");
-    }
-    return records;
+    ASSIGN_OR_RETURN(mapreduce::JobResult result, Act<rdd::CollectOp<T>>({}, "Collect", where));
+    return rdd::DecodeRecords<Owned<T>>(std::move(result.results));
   }
 
   StatusOr<int64_t> Count(Where where = Where::current()) const {
@@ -254,7 +284,7 @@ class Rdd {
     if constexpr (CaptureFree<F>) {
       ASSIGN_OR_RETURN(
           const mapreduce::JobResult result,
-          (Act<rdd::ReduceOp<F, T>>(BoundFunction(std::tuple<>{}, where), "Reduce", where)));
+          (Act<rdd::ReduceOp<F, T>>(rdd::BoundFunction(std::tuple<>{}, where), "Reduce", where)));
       std::optional<Owned<T>> sum;
       for (const std::string& bytes : result.results) {
         std::optional<Owned<T>> part;
@@ -282,7 +312,7 @@ class Rdd {
     TUSK_CHECK_FUNCTION(Add, "Aggregate");
     static_assert(Serializable<A>, "Aggregate: give the accumulator's type a Codec");
     if constexpr (CaptureFree<Add> && Serializable<A>) {
-      std::string bytes = BoundFunction(bound.values, where);
+      std::string bytes = rdd::BoundFunction(bound.values, where);
       Writer out(&bytes);
       Codec<A>::Encode(zero, out);
       ASSIGN_OR_RETURN(const mapreduce::JobResult result,
@@ -313,6 +343,8 @@ class Rdd {
   }
 
   int partitions() const { return node_.partitions; }
+  // Given to an operator on another Rdd, this partitions its result as this one is.
+  Partitioning partitioning() const { return {node_.partitions, node_.partitioner}; }
   // The lineage as text, shuffles marked.
   std::string ToDebugString() const {
     return node_.error.ok() ? node_.engine->Describe(node_.id) : node_.error.ToString();
@@ -324,6 +356,10 @@ class Rdd {
   using Key = typename rdd::PairTypes<T>::Key;
   using Value = typename rdd::PairTypes<T>::Value;
 
+  struct Own {
+    Owned<T> operator()(const T& record) const { return Owned<T>(record); }
+  };
+
   // Applies F to a pair's second part.
   template <class F, class U, class... S>
   struct OnValue {
@@ -332,19 +368,12 @@ class Rdd {
     }
   };
 
-  template <class... S>
-  static std::string BoundFunction(const std::tuple<S...>& values, const Where& where) {
-    Writer out;
-    out.String(rdd::PlaceOf(where));
-    Codec<std::tuple<S...>>::Encode(values, out);
-    return out.Take();
-  }
-
   template <class Op, class F, class U, bool kFits = true, class... S>
-  Rdd<U> Narrow(const std::tuple<S...>& values, const Where& where) const {
+  Rdd<U> Narrow(const std::tuple<S...>& values, const Where& where,
+                const rdd::NarrowOptions& options = {}) const {
     if constexpr (CaptureFree<F> && kFits) {
       return Rdd<U>(rdd::AddNarrow(node_, mapreduce::DescriptorOf<Op>(),
-                                   BoundFunction(values, where), where));
+                                   rdd::BoundFunction(values, where), where, options));
     } else {
       return Rdd<U>(node_);  // a static_assert has spoken: add no second error
     }

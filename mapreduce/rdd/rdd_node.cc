@@ -6,6 +6,7 @@
 #include <stdexcept>
 
 #include "common/concurrent/mutex.h"
+#include "mapreduce/rdd/accumulator_parts.h"
 #include "mapreduce/rdd/broadcast.h"
 #include "mapreduce/rdd/operator.h"
 #include "mapreduce/rdd/sources.h"
@@ -15,25 +16,25 @@ namespace {
 
 thread_local TaskContext* current_task = nullptr;
 
-NodeHandle Add(const std::shared_ptr<mapreduce::Engine>& engine, mapreduce::LineageNode node) {
-  NodeHandle handle{engine, {}, node.partitions, {}};
-  auto added = engine->AddNode(std::move(node));
-  if (added.ok()) {
-    handle.id = *added;
-    handle.engine = engine->Hold(*added);
-  } else {
-    handle.error = added.status();
-  }
-  return handle;
-}
+// A shuffle's sort buffer has 24 bits for the partition.
+constexpr int64_t kMostPartitions = 1 << 24;
 
 }  // namespace
 
 TaskContext* CurrentTask() {
   return current_task;
 }
-void SetCurrentTask(TaskContext* task) {
-  current_task = task;
+
+Status TaskOperator::Run(TaskContext& task, Inputs& inputs) {
+  current_task = task_ = &task;
+  partition_ = inputs.partition();
+  if (next() != nullptr) return RunTask(task, inputs);
+  // This is the task's sink: all other operators run within its RunTask.
+  TaskAccumulators accumulators;
+  RETURN_IF_ERROR(RunTask(task, inputs));
+  accumulators.AppendTo(&result_);
+  task.SetResult(std::move(result_));
+  return Status::Ok();
 }
 
 Status UserError(const char* kind, const std::string& where, int partition, int64_t record,
@@ -49,17 +50,44 @@ std::string PlaceOf(const Where& where) {
   return file + ":" + std::to_string(where.line());
 }
 
+Status AtPlace(const Status& error, const char* name, const Where& where) {
+  return error.WithContext(std::string(name) + " at " + PlaceOf(where));
+}
+
+NodeHandle Failed(Status error) {
+  return {.error = std::move(error)};
+}
+
+Status CheckPartitions(int64_t partitions) {
+  if (partitions > 0 && partitions <= kMostPartitions) return Status::Ok();
+  return InvalidArgumentError(
+      "Number of partitions (" + std::to_string(partitions) + ") must be " +
+      (partitions <= 0 ? "positive." : "at most " + std::to_string(kMostPartitions) + "."));
+}
+
+NodeHandle AddNode(mapreduce::Engine& engine, mapreduce::LineageNode node, const Where& where,
+                   std::shared_ptr<const Partitioner> partitioner) {
+  const int partitions = node.partitions;
+  node.where = PlaceOf(where);
+  if (partitioner != nullptr) node.partitioner = partitioner->name;
+  const auto id = engine.AddNode(std::move(node));
+  if (!id.ok()) return Failed(id.status());
+  return {engine.Hold(*id), *id, partitions, Status::Ok(), std::move(partitioner)};
+}
+
 NodeHandle AddNarrow(const NodeHandle& parent, const mapreduce::OpDescriptor* op, std::string bound,
-                     const Where& where, mapreduce::StorageLevel storage) {
+                     const Where& where, const NarrowOptions& options) {
   if (!parent.error.ok()) return parent;
   mapreduce::LineageNode node;
   node.op = {op, std::move(bound)};
   node.partitions = parent.partitions;
   node.parents.emplace_back(mapreduce::NarrowDependency{.parent = parent.id});
-  node.storage = storage;
-  node.name = op->kind;
-  node.where = PlaceOf(where);
-  return Add(parent.engine, std::move(node));
+  node.storage = options.storage;
+  node.name = options.name != nullptr ? options.name : op->kind;
+  NodeHandle added = AddNode(*parent.engine, std::move(node), where,
+                             options.keeps_keys ? parent.partitioner : nullptr);
+  added.saved_shuffles = parent.saved_shuffles;
+  return added;
 }
 
 NodeHandle AddSource(const std::shared_ptr<mapreduce::Engine>& engine,
@@ -70,47 +98,27 @@ NodeHandle AddSource(const std::shared_ptr<mapreduce::Engine>& engine,
   node.partitions = static_cast<int>(inputs.size());
   node.inputs = std::move(inputs);
   node.name = std::move(name);
-  node.where = PlaceOf(where);
-  return Add(engine, std::move(node));
-}
-
-NodeHandle AddShuffled(const std::vector<ShuffledParent>& parents,
-                       const mapreduce::OpDescriptor* op, std::string bound, int partitions,
-                       const Where& where) {
-  const std::shared_ptr<mapreduce::Engine>& engine = parents[0].parent.engine;
-  mapreduce::LineageNode node;
-  node.op = {op, std::move(bound)};
-  node.partitions = partitions > 0 ? partitions : std::max(1, parents[0].parent.partitions);
-  node.name = op->kind;
-  node.where = PlaceOf(where);
-  for (const ShuffledParent& shuffled : parents) {
-    if (!shuffled.parent.error.ok()) return shuffled.parent;
-    mapreduce::ShuffleDependency dependency;
-    dependency.id = engine->NewShuffle();
-    dependency.parent = shuffled.parent.id;
-    dependency.partitions = node.partitions;
-    dependency.order = mapreduce::ShuffleOrder::kByKey;
-    dependency.writer = shuffled.writer;
-    node.parents.emplace_back(std::move(dependency));
-  }
-  return Add(engine, std::move(node));
+  return AddNode(*engine, std::move(node), where);
 }
 
 StatusOr<mapreduce::JobResult> RunAction(const NodeHandle& node,
                                          const mapreduce::OpDescriptor* sink, std::string bound,
                                          const char* action, const Where& where,
-                                         std::string output_directory) {
-  if (!node.error.ok()) {
-    return node.error.WithContext(std::string(action) + " at " + PlaceOf(where));
-  }
+                                         std::string output_directory,
+                                         std::vector<int> partitions) {
+  if (!node.error.ok()) return AtPlace(node.error, action, where);
   mapreduce::JobRequest request;
+  request.partitions = std::move(partitions);
   request.name = std::string(action) + " at " + PlaceOf(where);
   request.node = node.id;
   request.sink = {sink, std::move(bound)};
   if (!output_directory.empty()) {
     request.output = mapreduce::OutputSpec{std::move(output_directory)};
   }
-  return node.engine->Run(request);
+  ASSIGN_OR_RETURN(mapreduce::JobResult job, node.engine->Run(request));
+  for (std::string& result : job.map_results) RETURN_IF_ERROR(TakeAccumulatorParts(&result));
+  for (std::string& result : job.results) RETURN_IF_ERROR(TakeAccumulatorParts(&result));
+  return job;
 }
 
 std::shared_ptr<const void> BroadcastValue(

@@ -9,6 +9,7 @@
 #include "common/base/macros.h"
 #include "common/base/status.h"
 #include "mapreduce/engine/plan/engine.h"
+#include "mapreduce/rdd/partitioning.h"
 
 namespace tusk {
 
@@ -22,32 +23,52 @@ struct NodeHandle {
   mapreduce::LineageId id;
   int partitions = 0;
   Status error;
+  std::shared_ptr<const Partitioner> partitioner;  // Null if nobody knows where the keys lie.
+  int saved_shuffles = 0;  // How many shuffles a task leaves out on its way to this node.
+
+  bool IsPartitioned(const Partitioning& as) const {
+    return partitioner != nullptr && as.partitioner != nullptr && partitions == as.partitions &&
+           partitioner->name == as.partitioner->name;
+  }
+};
+
+// A node and the Encoder (encoders.h) through which an operator of libtusk reads it.
+struct EncodedInput {
+  const NodeHandle& node;
+  mapreduce::OpSpec encoder;
 };
 
 TUSK_EXPORT std::string PlaceOf(const Where& where);  // "job.cc:42"
 
+// Puts "Zip at job.cc:42" before an error's message.
+TUSK_EXPORT Status AtPlace(const Status& error, const char* name, const Where& where);
+TUSK_EXPORT NodeHandle Failed(Status error);
+// Refuses a number of partitions that is not positive, or more than a shuffle can have.
+Status CheckPartitions(int64_t partitions);
+
+NodeHandle AddNode(mapreduce::Engine& engine, mapreduce::LineageNode node, const Where& where,
+                   std::shared_ptr<const Partitioner> partitioner = nullptr);
+
+struct NarrowOptions {
+  const char* name = nullptr;  // If null, it is the operator's kind.
+  bool keeps_keys = false;     // The child has the parent's partitioner.
+  mapreduce::StorageLevel storage;
+};
 // A child with one narrow parent.
 TUSK_EXPORT NodeHandle AddNarrow(const NodeHandle& parent, const mapreduce::OpDescriptor* op,
                                  std::string bound, const Where& where,
-                                 mapreduce::StorageLevel storage = {});
+                                 const NarrowOptions& options = {});
 TUSK_EXPORT NodeHandle AddSource(const std::shared_ptr<mapreduce::Engine>& engine,
                                  const mapreduce::OpDescriptor* op, std::string name,
                                  std::vector<mapreduce::PartitionInput> inputs, const Where& where);
-// A child of shuffles ordered by key, one per parent, all into `partitions` (0: as many as the
-// first parent has).
-struct ShuffledParent {
-  NodeHandle parent;
-  mapreduce::OpSpec writer;
-};
-TUSK_EXPORT NodeHandle AddShuffled(const std::vector<ShuffledParent>& parents,
-                                   const mapreduce::OpDescriptor* op, std::string bound,
-                                   int partitions, const Where& where);
 
+// Runs a job on `partitions` (empty means all), and adds to the accumulators what its tasks bring.
 TUSK_EXPORT StatusOr<mapreduce::JobResult> RunAction(const NodeHandle& node,
                                                      const mapreduce::OpDescriptor* sink,
                                                      std::string bound, const char* action,
                                                      const Where& where,
-                                                     std::string output_directory = {});
+                                                     std::string output_directory = {},
+                                                     std::vector<int> partitions = {});
 
 }  // namespace rdd
 }  // namespace tusk

@@ -54,10 +54,10 @@ int64_t HeapBytes(const T& value) {
     return value.has_value() ? HeapBytes(*value) : 0;
   } else if constexpr (requires { std::tuple_size<T>::value; }) {  // pairs and arrays, too
     return std::apply(sum, value);
-  } else if constexpr (internal::HasFields<T>) {
+  } else if constexpr (tusk::internal::HasFields<T>) {
     return std::apply(sum, const_cast<T&>(value).Fields());
-  } else if constexpr (internal::PlainAggregate<T>) {
-    return std::apply(sum, internal::TieFields(value));
+  } else if constexpr (tusk::internal::PlainAggregate<T>) {
+    return std::apply(sum, tusk::internal::TieFields(value));
   } else {
     return 0;
   }

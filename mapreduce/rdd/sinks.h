@@ -18,38 +18,41 @@ struct CollectOp final : Stage<T> {
   static constexpr const char* kKind = "Collect";
   using In = T;
   using Out = void;
-  static std::unique_ptr<Operator> Decode(Reader&) { return std::make_unique<CollectOp>(); }
+  static std::unique_ptr<Operator> Decode(Reader&) { return MakeOperator<CollectOp>(); }
 
-  Status RunTask(TaskContext& task, Inputs& inputs) override {
-    RETURN_IF_ERROR(inputs.Produce(0, this));
-    task.SetResult(std::move(bytes));
-    return Status::Ok();
-  }
   Status Push(std::span<const T> batch) override {
-    Writer out(&bytes);
-    for (const T& record : batch) {
-      if constexpr (std::is_same_v<T, Owned<T>>) {
-        Codec<T>::Encode(record, out);
-      } else {
-        Codec<Owned<T>>::Encode(Owned<T>(record), out);
-      }
-    }
+    Writer out(&this->result_);
+    for (const T& record : batch) EncodeOwned(record, out);
     return Status::Ok();
   }
-
-  std::string bytes;
 };
+
+// Decodes the records that lie one after the other in each of `parts`.
+template <class T>
+StatusOr<std::vector<T>> DecodeRecords(const StatusOr<std::vector<std::string>>& parts) {
+  if (!parts.ok()) return parts.status();
+  std::vector<T> records;
+  for (const std::string& bytes : *parts) {
+    Reader in(bytes);
+    while (!in.AtEnd() && in.ok()) {
+      T record{};
+      Codec<T>::Decode(in, record);
+      records.push_back(std::move(record));
+    }
+    if (!in.ok()) return DataLossError("a collected record does not decode");
+  }
+  return records;
+}
 
 template <class T>
 struct CountOp final : Stage<T> {
   static constexpr const char* kKind = "Count";
   using In = T;
   using Out = void;
-  static std::unique_ptr<Operator> Decode(Reader&) { return std::make_unique<CountOp>(); }
+  static std::unique_ptr<Operator> Decode(Reader&) { return MakeOperator<CountOp>(); }
 
-  Status RunTask(TaskContext& task, Inputs& inputs) override {
-    RETURN_IF_ERROR(inputs.Produce(0, this));
-    task.SetResult(Encoded(count));
+  Status Finish(TaskContext&) override {
+    this->result_ = Encoded(count);
     return Status::Ok();
   }
   Status Push(std::span<const T> batch) override {
@@ -66,15 +69,11 @@ struct ReduceOp final : Stage<T> {
   static constexpr const char* kKind = "Reduce";
   using In = T;
   using Out = void;
-  static std::unique_ptr<Operator> Decode(Reader& in) {
-    auto op = std::make_unique<ReduceOp>();
-    op->function.DecodeFrom(in);
-    return op;
-  }
+  static std::unique_ptr<Operator> Decode(Reader& in) { return MakeOperator<ReduceOp>(in); }
+  explicit ReduceOp(Reader& in) { function.DecodeFrom(in); }
 
-  Status RunTask(TaskContext& task, Inputs& inputs) override {
-    RETURN_IF_ERROR(inputs.Produce(0, this));
-    task.SetResult(Encoded(sum));
+  Status Finish(TaskContext&) override {
+    this->result_ = Encoded(sum);
     return Status::Ok();
   }
   Status Push(std::span<const T> batch) override {
@@ -101,16 +100,14 @@ struct AggregateOp final : Stage<T> {
   static constexpr const char* kKind = "Aggregate";
   using In = T;
   using Out = void;
-  static std::unique_ptr<Operator> Decode(Reader& in) {
-    auto op = std::make_unique<AggregateOp>();
-    op->function.DecodeFrom(in);
-    Codec<A>::Decode(in, op->sum);
-    return op;
+  static std::unique_ptr<Operator> Decode(Reader& in) { return MakeOperator<AggregateOp>(in); }
+  explicit AggregateOp(Reader& in) {
+    function.DecodeFrom(in);
+    Codec<A>::Decode(in, sum);
   }
 
-  Status RunTask(TaskContext& task, Inputs& inputs) override {
-    RETURN_IF_ERROR(inputs.Produce(0, this));
-    task.SetResult(Encoded(sum));
+  Status Finish(TaskContext&) override {
+    this->result_ = Encoded(sum);
     return Status::Ok();
   }
   Status Push(std::span<const T> batch) override {
@@ -141,7 +138,7 @@ struct SaveTextOp final : Stage<T> {
   static constexpr const char* kKind = "SaveAsTextFile";
   using In = T;
   using Out = void;
-  static std::unique_ptr<Operator> Decode(Reader&) { return std::make_unique<SaveTextOp>(); }
+  static std::unique_ptr<Operator> Decode(Reader&) { return MakeOperator<SaveTextOp>(); }
 
   Status RunTask(TaskContext& task, Inputs& inputs) override {
     char name[32];

@@ -19,7 +19,7 @@ struct ParallelizeOp final : TaskOperator {
   static constexpr const char* kKind = "Parallelize";
   using In = void;
   using Out = T;
-  static std::unique_ptr<Operator> Decode(Reader&) { return std::make_unique<ParallelizeOp>(); }
+  static std::unique_ptr<Operator> Decode(Reader&) { return MakeOperator<ParallelizeOp>(); }
 
   Status RunTask(TaskContext& task, Inputs& inputs) override {
     Reader in(inputs.split());
@@ -48,7 +48,7 @@ struct TUSK_EXPORT TextFileOp final : TaskOperator {
   static constexpr const char* kKind = "TextFile";
   using In = void;
   using Out = std::string_view;
-  static std::unique_ptr<Operator> Decode(Reader&) { return std::make_unique<TextFileOp>(); }
+  static std::unique_ptr<Operator> Decode(Reader&) { return MakeOperator<TextFileOp>(); }
 
   Status RunTask(TaskContext& task, Inputs& inputs) override;
 };

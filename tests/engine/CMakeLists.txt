@@ -17,6 +17,16 @@ tusk_test(
   TIMEOUT 120)
 
 tusk_test(
+  rdd_operators_test
+  SRCS rdd_trial.cc rdd_partitioning_test.cc
+  DEPS tests_local_engine mapreduce_rdd
+  LABELS unit
+  TIMEOUT 300)
+if(TARGET rdd_operators_test)
+  target_include_directories(rdd_operators_test PRIVATE ${PROJECT_SOURCE_DIR}/include)
+endif()
+
+tusk_test(
   program_test
   SRCS rdd_test.cc mapreduce_test.cc logistic_regression_test.cc
   DEPS tests_local_engine mapreduce_rdd mapreduce_streaming mapreduce_api mapreduce_formats

@@ -1,5 +1,6 @@
 #include "mapreduce/engine/plan/lineage.h"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -9,6 +10,23 @@ namespace {
 LineageId ParentOf(const Dependency& dependency) {
   const auto* narrow = std::get_if<NarrowDependency>(&dependency);
   return narrow != nullptr ? narrow->parent : std::get<ShuffleDependency>(dependency).parent;
+}
+
+// Deeper nodes are indented no further, or a long loop's text would grow with its square.
+constexpr size_t kDeepestIndent = 40;
+
+std::string LineOf(const LineageNode& node) {
+  std::string line = "(" + std::to_string(node.partitions) + ") " + node.name + " [" +
+                     std::to_string(node.id.value()) + "]";
+  if (!node.where.empty()) line += " at " + node.where;
+  if (!node.partitioner.empty()) line += " [partitioner: " + node.partitioner + "]";
+  if (node.storage.cached()) {
+    line += node.storage.memory && node.storage.disk ? " [cached: memory and disk"
+            : node.storage.memory                    ? " [cached: memory"
+                                                     : " [cached: disk";
+    line += node.storage.serialized ? ", serialized]" : "]";
+  }
+  return line;
 }
 
 }  // namespace
@@ -136,34 +154,30 @@ std::vector<std::shared_ptr<const LineageNode>> Lineage::Release(LineageId id) {
 }
 
 std::string Lineage::Describe(LineageId id) const {
-  MutexLock lock(mu_);
+  struct Visit {
+    LineageId id;
+    size_t depth;
+    bool shuffled;
+  };
   std::string text;
-  DescribeLocked(id, 0, false, &text);
-  return text;
-}
-
-void Lineage::DescribeLocked(LineageId id, int depth, bool shuffled, std::string* out) const {
-  const auto it = nodes_.find(id);
-  if (it == nodes_.end()) return;
-  const LineageNode& node = *it->second;
-  out->append(static_cast<size_t>(depth) * 2, ' ');
-  *out += shuffled ? "+-" : depth == 0 ? "" : "| ";
-  *out += "(" + std::to_string(node.partitions) + ") " + node.name + " [" +
-          std::to_string(id.value()) + "]";
-  if (!node.where.empty()) *out += " at " + node.where;
-  if (node.storage.cached()) {
-    *out += node.storage.memory && node.storage.disk ? " [cached: memory and disk]"
-            : node.storage.memory                    ? " [cached: memory]"
-                                                     : " [cached: disk]";
-  }
-  *out += "\n";
-  for (const Dependency& dependency : node.parents) {
-    if (const auto* narrow = std::get_if<NarrowDependency>(&dependency)) {
-      DescribeLocked(narrow->parent, node.parents.size() > 1 ? depth + 1 : depth, false, out);
-    } else {
-      DescribeLocked(std::get<ShuffleDependency>(dependency).parent, depth + 1, true, out);
+  std::set<LineageId> shown;
+  for (std::vector<Visit> left{{id, 0, false}}; !left.empty();) {
+    const Visit at = left.back();
+    left.pop_back();
+    const auto node = Find(at.id);
+    if (node == nullptr) continue;
+    const bool again = !shown.insert(at.id).second;
+    text.append(std::min(at.depth, kDeepestIndent) * 2, ' ');
+    text += at.shuffled ? "+-" : at.depth == 0 ? "" : "| ";
+    text += LineOf(*node) + (again ? " (see above)\n" : "\n");
+    if (again) continue;
+    for (auto parent = node->parents.rbegin(); parent != node->parents.rend(); ++parent) {
+      const bool shuffled = std::holds_alternative<ShuffleDependency>(*parent);
+      const bool deeper = shuffled || node->parents.size() > 1;
+      left.push_back({ParentOf(*parent), at.depth + (deeper ? 1 : 0), shuffled});
     }
   }
+  return text;
 }
 
 }  // namespace tusk::mapreduce

@@ -23,11 +23,16 @@ namespace tusk::mapreduce {
 struct StorageLevel {
   bool memory = false;
   bool disk = false;
+  // Records lie in memory encoded: smaller, and slower to read. Only the cache operator cares, and
+  // has it bound; it does not travel with a stage.
+  bool serialized = false;
 
   bool cached() const { return memory || disk; }
   static StorageLevel None() { return {}; }
   static StorageLevel MemoryOnly() { return {true, false}; }  // what does not fit is recomputed
   static StorageLevel MemoryAndDisk() { return {true, true}; }
+  static StorageLevel MemoryOnlySer() { return {true, false, true}; }
+  static StorageLevel MemoryAndDiskSer() { return {true, true, true}; }
   static StorageLevel DiskOnly() { return {false, true}; }
   bool operator==(const StorageLevel&) const = default;
 };
@@ -81,13 +86,13 @@ class TUSK_EXPORT Lineage {
   std::vector<std::shared_ptr<const LineageNode>> Release(LineageId id) EXCLUDES(mu_);
 
   // The node and its ancestors, indented, stage boundaries marked; as ToDebugString shows them.
+  // The ancestors of a node that has several children are shown once.
   std::string Describe(LineageId id) const EXCLUDES(mu_);
 
  private:
   Status CheckLocked(const LineageNode& node) const REQUIRES(mu_);
   Status CheckNarrowLocked(const LineageNode& node, const NarrowDependency& narrow) const
       REQUIRES(mu_);
-  void DescribeLocked(LineageId id, int depth, bool shuffled, std::string* out) const REQUIRES(mu_);
 
   mutable Mutex mu_;
   std::map<LineageId, std::shared_ptr<const LineageNode>> nodes_ GUARDED_BY(mu_);

@@ -1,0 +1,1 @@
+tusk_example(pagerank page_rank.cc)

@@ -1,0 +1,10 @@
+// RDD programs in C++ with all operators: those that are members of Rdd, and the free functions.
+// docs/rdd.md lists them.
+#pragma once
+
+#include "mapreduce/api/words.h"
+#include "mapreduce/rdd/accumulator.h"
+#include "mapreduce/rdd/operators/joins.h"
+#include "mapreduce/rdd/operators/pairs.h"
+#include "mapreduce/rdd/operators/partition_by.h"
+#include "mapreduce/rdd/session.h"

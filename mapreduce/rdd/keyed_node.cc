@@ -1,0 +1,85 @@
+#include "mapreduce/rdd/keyed_node.h"
+
+#include "mapreduce/engine/plan/code_registry.h"
+#include "mapreduce/rdd/encoded_op.h"
+#include "mapreduce/rdd/keyed_ops.h"
+
+namespace tusk::rdd {
+namespace {
+
+// A task computes an input without a shuffle anew for each use. In a loop that joins a collection
+// with itself that work would double with every round, so an input behind which so many shuffles
+// were left out is shuffled after all.
+constexpr int kMostSavedShuffles = 12;
+
+StatusOr<Partitioning> Choose(const KeyedNode& keyed, std::span<const EncodedInput> inputs) {
+  Partitioning chosen = keyed.partitioning;
+  if (chosen.partitions <= 0) chosen.partitions = std::max(1, inputs[0].node.partitions);
+  RETURN_IF_ERROR(CheckPartitions(chosen.partitions));
+  for (const EncodedInput& input : inputs) {
+    if (chosen.partitioner == nullptr && keyed.key != nullptr &&
+        input.node.partitions == chosen.partitions) {
+      chosen.partitioner = input.node.partitioner;
+    }
+  }
+  if (chosen.partitioner == nullptr) return HashPartitioning(chosen.partitions);
+  const std::type_info* const takes = chosen.partitioner->key;
+  if (keyed.key == nullptr || takes == nullptr || *takes == *keyed.key) return chosen;
+  return InvalidArgumentError("the partitioner takes keys of " + mapreduce::ReadableType(*takes) +
+                              "; make one for " + mapreduce::ReadableType(*keyed.key));
+}
+
+bool NeedsShuffle(const KeyedNode& keyed, const NodeHandle& input, const Partitioning& chosen) {
+  return keyed.key == nullptr || !input.IsPartitioned(chosen) ||
+         input.saved_shuffles >= kMostSavedShuffles;
+}
+
+StatusOr<mapreduce::ShuffleDependency> ShuffleOf(const KeyedNode& keyed, const EncodedInput& input,
+                                                 const Partitioning& chosen, const Where& where) {
+  using mapreduce::ShuffleOrder;
+  mapreduce::ShuffleDependency shuffle;
+  shuffle.id = input.node.engine->NewShuffle();
+  shuffle.parent = input.node.id;
+  shuffle.partitions = chosen.partitions;
+  shuffle.order = keyed.step == KeyedStep::kAsTheyCome ? ShuffleOrder::kNone : ShuffleOrder::kByKey;
+  ASSIGN_OR_RETURN(const auto writer, ShuffleWriterFor(keyed.step, *chosen.partitioner));
+  ASSIGN_OR_RETURN(shuffle.writer, WithEnds(writer, keyed.name, {&input, 1}, {}, where));
+  return shuffle;
+}
+
+StatusOr<NodeHandle> Add(const KeyedNode& keyed, std::vector<EncodedInput> inputs,
+                         const Where& where) {
+  ASSIGN_OR_RETURN(const Partitioning chosen, Choose(keyed, inputs));
+  mapreduce::LineageNode node{.partitions = chosen.partitions, .name = keyed.name};
+  int saved = 0;
+  for (EncodedInput& input : inputs) {
+    if (NeedsShuffle(keyed, input.node, chosen)) {
+      ASSIGN_OR_RETURN(auto shuffle, ShuffleOf(keyed, input, chosen, where));
+      node.parents.emplace_back(std::move(shuffle));
+      input.encoder = {};  // It runs on the map side.
+    } else {
+      node.parents.emplace_back(
+          mapreduce::NarrowDependency{.parent = input.node.id, .partitioned_alike = true});
+      saved += input.node.saved_shuffles + 1;
+    }
+  }
+  ASSIGN_OR_RETURN(
+      node.op, WithEnds(KeyedOperatorFor(keyed.step), keyed.name, inputs, keyed.decoder, where));
+  NodeHandle added = AddNode(*inputs[0].node.engine, std::move(node), where,
+                             keyed.key != nullptr ? chosen.partitioner : nullptr);
+  added.saved_shuffles = saved;
+  return added;
+}
+
+}  // namespace
+
+NodeHandle AddKeyed(const KeyedNode& keyed, std::initializer_list<EncodedInput> inputs,
+                    const Where& where) {
+  for (const EncodedInput& input : inputs) {
+    if (!input.node.error.ok()) return input.node;
+  }
+  const auto added = Add(keyed, inputs, where);
+  return added.ok() ? *added : Failed(AtPlace(added.status(), keyed.name, where));
+}
+
+}  // namespace tusk::rdd

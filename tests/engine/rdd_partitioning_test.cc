@@ -1,0 +1,183 @@
+// Joins and groups against a sequential model, and the shuffles that a partitioner saves.
+#include "tests/engine/rdd_trial.h"
+
+namespace tusk::rdd_trial {
+namespace {
+
+using Strings = std::vector<std::string>;
+using Maybe = std::optional<std::string>;
+using mapreduce::StorageLevel;
+namespace counter = mapreduce::counter;
+
+constexpr auto kConcatenate = [](const std::string& a, const std::string& b) { return a + b; };
+
+// A side is a Maybe where it may be missing.
+template <class L = std::string, class R = std::string>
+auto JoinModel(const Pairs& left, const Pairs& right) {
+  std::vector<std::pair<int64_t, std::pair<L, R>>> joined;
+  Groups lefts = GroupsOf(left);
+  Groups rights = GroupsOf(right);
+  for (const auto& [key, v] : left) {
+    for (const std::string& w : rights[key]) joined.push_back({key, {v, w}});
+    if (std::is_same_v<R, Maybe> && rights[key].empty()) joined.push_back({key, {v, R()}});
+  }
+  for (const auto& [key, w] : right) {
+    if (std::is_same_v<L, Maybe> && lefts[key].empty()) joined.push_back({key, {L(), w}});
+  }
+  return joined;
+}
+
+Pairs Concatenated(const Pairs& pairs) {
+  std::map<int64_t, std::string> sums;
+  for (const auto& [key, value] : pairs) sums[key] += value;
+  return {sums.begin(), sums.end()};
+}
+
+Partitioning ByRemainder(int partitions, int64_t shift) {
+  return CustomPartitioning<int64_t>(partitions, Bind(shift),
+                                     [](int64_t by, int64_t key, int n) { return (key + by) % n; });
+}
+
+TEST(RddJoinTest, JoinsAreThoseOfTheModel) {
+  ForEachTrial([](Trial& t) {
+    const Pairs& l = t.left_pairs;
+    const Pairs& r = t.right_pairs;
+    EXPECT_TRUE(SameInAnyOrder(t.Records(Join(t.left, t.right)), JoinModel(l, r)));
+    EXPECT_TRUE(SameInAnyOrder(t.Records(LeftOuterJoin(t.left, t.right, 5)),
+                               JoinModel<std::string, Maybe>(l, r)));
+    EXPECT_TRUE(SameInAnyOrder(t.Records(RightOuterJoin(t.left, t.right, 1)),
+                               JoinModel<Maybe, std::string>(l, r)));
+    EXPECT_TRUE(
+        SameInAnyOrder(t.Records(FullOuterJoin(t.left, t.right)), JoinModel<Maybe, Maybe>(l, r)));
+    Pairs rest = l;
+    std::erase_if(rest, [rights = GroupsOf(r)](const Pair& p) { return rights.contains(p.first); });
+    EXPECT_TRUE(SameInAnyOrder(t.Records(SubtractByKey(t.left, t.right)), rest));
+  });
+}
+
+TEST(RddJoinTest, GroupsHoldTheirValuesInOrder) {
+  ForEachTrial([](Trial& t) {
+    Groups lefts = GroupsOf(t.left_pairs);
+    Groups rights = GroupsOf(t.right_pairs);
+    EXPECT_TRUE(SameInAnyOrder(t.Records(GroupByKey(t.left)), {lefts.begin(), lefts.end()}));
+    std::vector<std::pair<int64_t, std::pair<Strings, Strings>>> two;
+    std::vector<std::pair<int64_t, std::tuple<Strings, Strings, Strings>>> three;
+    for (const Pair& pair : t.right_pairs) lefts[pair.first];
+    for (const auto& [key, values] : lefts) {
+      two.push_back({key, {values, rights[key]}});
+      three.push_back({key, {rights[key], values, rights[key]}});
+    }
+    EXPECT_TRUE(SameInAnyOrder(t.Records(CoGroup(t.left, t.right)), two));
+    EXPECT_TRUE(SameInAnyOrder(t.Records(CoGroup(t.right, t.left, t.right)), three));
+  });
+}
+
+TEST(RddJoinTest, AKeyBeyondMemoryJoinsButIsNoGroup) {
+  Trial t({.mode = mapreduce::JobMode::kMemory, .memory_bytes = 400'000});
+  const Pairs many = RandomPairs(3, 2000, 1, 2000);
+  const Pairs few = RandomPairs(4, 3, 1, 8);
+  EXPECT_TRUE(
+      SameInAnyOrder(t.Records(t.Source(many, 2).Join(t.Source(few, 2))), JoinModel(many, few)));
+  EXPECT_TRUE(Says(GroupByKey(t.Source(many, 2)).Collect().status(),
+                   "the values of one key do not fit into the runner's memory; use ReduceByKey"));
+}
+
+TEST(RddPartitioningTest, SidesPartitionedAlikeJoinAndReduceWithoutAShuffle) {
+  ForEachTrial([](Trial& t) {
+    const auto left =
+        PartitionBy(t.left, 2)
+            .MapValues([](const std::string& value) { return std::string_view(value); })
+            .Filter([](const auto&) { return true; })
+            .Cache();
+    const auto joined = left.Join(PartitionBy(PartitionBy(t.right, 2), 2));
+    EXPECT_EQ(ShufflesIn(joined.ToDebugString()), 2);
+    EXPECT_NE(joined.ToDebugString().find("[partitioner: hash]"), std::string::npos);
+    EXPECT_TRUE(SameInAnyOrder(t.Records(joined), JoinModel(t.left_pairs, t.right_pairs)));
+    EXPECT_TRUE(
+        SameInAnyOrder(t.Records(left.ReduceByKey(kConcatenate)), Concatenated(t.left_pairs)));
+    EXPECT_EQ(t.Counter(counter::kShuffleBytesWritten), 0);
+    EXPECT_EQ(t.Counter(counter::kSpilledBytes) > 0, t.local.options().memory_bytes < 1 << 20);
+  });
+}
+
+TEST(RddPartitioningTest, OnlyASideThatIsPartitionedOtherwiseIsShuffled) {
+  Trial t;
+  const auto left = PartitionBy(t.left, ByRemainder(3, 9000));
+  const auto shuffles_of_join = [&](const Rdd<Pair>& right) {
+    const auto joined = left.Join(right);
+    EXPECT_TRUE(SameInAnyOrder(t.Records(joined), JoinModel(t.left_pairs, t.right_pairs)));
+    return ShufflesIn(joined.ToDebugString()) - 1 - ShufflesIn(right.ToDebugString());
+  };
+  const auto alike = PartitionBy(t.right, left.partitioning());
+  EXPECT_EQ(shuffles_of_join(alike), 0);
+  EXPECT_EQ(shuffles_of_join(PartitionBy(t.right, ByRemainder(3, 9000))), 0);
+  EXPECT_EQ(shuffles_of_join(PartitionBy(t.right, ByRemainder(3, 9001))), 1);
+  EXPECT_EQ(shuffles_of_join(PartitionBy(t.right, ByRemainder(4, 9000))), 1);
+  EXPECT_EQ(shuffles_of_join(PartitionBy(t.right, 3)), 1);
+  EXPECT_EQ(shuffles_of_join(alike.Map([](const Pair& pair) { return pair; })), 1);
+  EXPECT_TRUE(std::ranges::is_sorted(t.Records(left), {},
+                                     [](const Pair& p) { return (p.first + 9000) % 3; }));
+}
+
+TEST(RddPartitioningTest, ALoopOfJoinsWithItselfGrowsNoFasterThanItsRounds) {
+  Trial t({.mode = mapreduce::JobMode::kMemory});
+  const Pairs pairs = {{1, "a"}, {2, "b"}};
+  auto state = t.Source(pairs, 2);
+  for (int round = 0; round < 60; ++round) {
+    state = state.Join(state).MapValues([](const auto& both) { return both.first; });
+  }
+  EXPECT_EQ(std::ranges::count(state.ToDebugString(), '\n'), 3 * 60 + 1);
+  EXPECT_TRUE(SameInAnyOrder(t.Records(state), pairs));
+}
+
+TEST(RddPartitioningTest, APartitionerThatDoesNotFitIsNamed) {
+  Trial t;
+  const auto error = [&](const Partitioning& to) {
+    return PartitionBy(t.Source({{-7, ""}}, 1), to).Collect().status();
+  };
+  EXPECT_TRUE(Says(error(ByRemainder(3, 0)), "Illegal partition for -7 (-1)"));
+  EXPECT_TRUE(Says(error(CustomPartitioning<int>(2, [](int, int) { return 0; })),
+                   "takes keys of int; make one for long"));
+  EXPECT_TRUE(Says(error(INT32_MAX), "must be at most 16777216"));
+}
+
+TEST(RddStorageTest, EveryLevelGivesTheRecordsBack) {
+  ForEachTrial([](Trial& t) {
+    for (const StorageLevel level :
+         {StorageLevel::MemoryOnly(), StorageLevel::MemoryOnlySer(), StorageLevel::MemoryAndDisk(),
+          StorageLevel::MemoryAndDiskSer(), StorageLevel::DiskOnly()}) {
+      EXPECT_TRUE(Same(t.Records(t.left.Persist(level)), t.left_pairs));
+    }
+  });
+}
+
+TEST(RddStorageTest, SerializedRecordsFitWhereObjectsDoNot) {
+  const Pairs pairs = RandomPairs(3, 20'000, 100, 2);
+  for (const StorageLevel level : {StorageLevel::MemoryOnly(), StorageLevel::MemoryOnlySer()}) {
+    Trial t({.mode = mapreduce::JobMode::kMemory, .memory_bytes = 400'000});
+    const auto cached = t.Source(pairs, 1).Persist(level);
+    for (int i = 0; i < 2; ++i) EXPECT_TRUE(Same(t.Records(cached), pairs));
+    EXPECT_EQ(t.Counter(counter::kCacheHits), level.serialized ? 1 : 0);
+  }
+}
+
+TEST(RddAccumulatorTest, ATaskCountsOnceHoweverOftenItRuns) {
+  ForEachTrial([](Trial& t) {
+    const Accumulator<int64_t> seen(5);
+    const auto counted = t.left.Filter(Bind(seen), [](const auto& count, const Pair&) {
+      count.Add(1);
+      return true;
+    });
+    t.Records(PartitionBy(counted, 2));
+    EXPECT_EQ(seen.value(), 5 + std::ssize(t.left_pairs));
+    seen.Add(-5);
+    EXPECT_TRUE(Same(*counted.Collect(), t.left_pairs));
+    EXPECT_EQ(seen.value(), 2 * std::ssize(t.left_pairs));
+    const auto peeking = t.right.Filter(
+        Bind(seen), [](const auto& count, const Pair&) { return count.value() > 0; });
+    EXPECT_TRUE(Says(peeking.Collect().status(), "cannot be accessed inside tasks"));
+  });
+}
+
+}  // namespace
+}  // namespace tusk::rdd_trial
