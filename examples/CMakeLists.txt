@@ -12,4 +12,4 @@ function(tusk_example name)
 endfunction()
 
 include_directories(${PROJECT_SOURCE_DIR}/include)
-tusk_folders(word_count terasort logistic_regression page_rank)
+tusk_folders(word_count terasort logistic_regression page_rank skew)

@@ -2,8 +2,16 @@ tusk_library(
   mapreduce_rdd
   SRCS accumulator_parts.cc
        encoded_op.cc
+       key_sample.cc
        keyed_node.cc
        keyed_ops.cc
+       operators/actions.cc
+       operators/files.cc
+       operators/partitions.cc
+       operators/pipe.cc
+       operators/sampling.cc
+       operators/sorting.cc
+       operators/statistics.cc
        partitioning.cc
        rdd_node.cc
        session.cc

@@ -85,7 +85,6 @@ struct Encoder : Stage<T> {
 
 template <class T, class K, Layout kLayout>
 struct PlainEncoder final : Encoder<T, K> {
-  static_assert(Serializable<Owned<T>>, "these records travel: give their type a Codec");
   static std::unique_ptr<Operator> Decode(Reader&) { return MakeOperator<PlainEncoder>(); }
 
   Status Push(std::span<const T> batch) override {

@@ -200,9 +200,13 @@ void AppendKeyText(const K& key, std::string* out) {
   }
 }
 
+// A key that is only sorted by may hold views, which nobody can decode.
+template <class K>
+concept DecodableKey = std::is_default_constructible_v<K> && (IsWritable<K> || Serializable<K>);
+
 template <class K>
 std::string TextOfKey(std::string_view bytes) {
-  if constexpr (Serializable<K> && std::is_default_constructible_v<K>) {
+  if constexpr (DecodableKey<K>) {
     if (K key{}; DecodeKey(bytes, &key)) {
       std::string text;
       AppendKeyText(key, &text);

@@ -87,6 +87,7 @@ EncodedInput AsPairs(const Rdd<std::pair<K, V>>& pairs) {
 }
 template <class T>
 EncodedInput AsValues(const Rdd<T>& records) {
+  static_assert(Serializable<Owned<T>>, "these records travel: give their type a Codec");
   return {records.node(), SpecOf<ValueEncoder<T>>()};
 }
 

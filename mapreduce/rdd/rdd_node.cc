@@ -54,6 +54,10 @@ Status AtPlace(const Status& error, const char* name, const Where& where) {
   return error.WithContext(std::string(name) + " at " + PlaceOf(where));
 }
 
+Status Refused(const char* name, const Where& where, const std::string& why) {
+  return AtPlace(InvalidArgumentError(why), name, where);
+}
+
 NodeHandle Failed(Status error) {
   return {.error = std::move(error)};
 }

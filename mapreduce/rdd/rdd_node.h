@@ -42,6 +42,8 @@ TUSK_EXPORT std::string PlaceOf(const Where& where);  // "job.cc:42"
 
 // Puts "Zip at job.cc:42" before an error's message.
 TUSK_EXPORT Status AtPlace(const Status& error, const char* name, const Where& where);
+// Returns kInvalidArgument, with the place before `why`.
+TUSK_EXPORT Status Refused(const char* name, const Where& where, const std::string& why);
 TUSK_EXPORT NodeHandle Failed(Status error);
 // Refuses a number of partitions that is not positive, or more than a shuffle can have.
 Status CheckPartitions(int64_t partitions);

@@ -202,6 +202,7 @@ Status LocalEngine::AddRunner() {
 
 void LocalEngine::KillRunner(int index) {
   std::unique_ptr<Runner> dead = std::move(runners_[index]);
+  dead->to_driver->Cut();  // It must report no outputs that nobody can fetch any more.
   fetcher_->Remove(dead->host, /*files_too=*/false);
   const RunnerId id = dead->id;
   dead.reset();
@@ -209,6 +210,7 @@ void LocalEngine::KillRunner(int index) {
 }
 
 void LocalEngine::KillNode(int index) {
+  runners_[index]->to_driver->Cut();
   fetcher_->Remove(runners_[index]->host, /*files_too=*/true);
   KillRunner(index);
 }

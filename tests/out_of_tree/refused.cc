@@ -1,7 +1,7 @@
 // Programs that cannot give right results. None compiles, and each is refused in one sentence, which
 // stands before it.
 #include <tusk/mapreduce.h>
-#include <tusk/rdd.h>
+#include <tusk/rdd_operators.h>
 
 #include <string>
 #include <string_view>
@@ -119,6 +119,8 @@ void Rdds(tusk::Session& session) {
   lines.Map([](std::string_view) { return std::pair<int, int>(); }).ReduceByKey([](int a) {
     return a;
   });
+  // refused: This key type has no order. Sort by numbers, strings, or tuples, vectors or plain structs of these, or give the type a tusk::Writable
+  tusk::SortBy(lines, [](std::string_view) { return std::unordered_map<int, int>(); });
   // refused: SaveAsTextFile: give the record's type a tusk::Writable with AppendText, or Map it to a string
   (void)lines.Map([](std::string_view) { return Opaque(); }).SaveAsTextFile("/out");
 }

@@ -9,6 +9,7 @@
 #include "cli/commands/bench/modes_options.h"
 #include "cli/commands/bench/modes_report.h"
 #include "cli/commands/bench/program_runner.h"
+#include "cli/commands/bench/skew_bench.h"
 #include "client/file_system.h"
 #include "mapreduce/history/report_html.h"
 
@@ -83,7 +84,7 @@ int RunOther(Invocation& invocation) {
     std::fprintf(stderr, "%s %s: not supported yet\n", invocation.program.c_str(), which.c_str());
     return kExitError;
   }
-  std::fprintf(stderr, "usage: %s modes [options]; `%s modes --help` lists them\n",
+  std::fprintf(stderr, "usage: %s modes|skew [options]; `%s NAME --help` lists them\n",
                invocation.program.c_str(), invocation.program.c_str());
   return kExitUsage;
 }
@@ -92,6 +93,7 @@ int RunOther(Invocation& invocation) {
 
 void AddBenchCommands(CommandTable* table) {
   table->Add({"bench modes", "compares disk mode and memory mode on this cluster", &RunModes});
+  table->Add({"bench skew", "shows each cure for skewed keys beside none", &RunSkewBench});
   table->Add({"bench", "benchmarks of this cluster", &RunOther});
 }
 

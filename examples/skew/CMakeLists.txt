@@ -1,0 +1,1 @@
+tusk_example(skew skew.cc)

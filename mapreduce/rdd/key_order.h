@@ -1,0 +1,96 @@
+// Which keys can be sorted, and the encoders of operators that sort.
+//
+// Sorting compares the bytes of key_codec.h and never calls a comparison of the user's.
+#pragma once
+
+#include <stdexcept>
+
+#include "mapreduce/rdd/encoders.h"
+
+namespace tusk::rdd {
+
+// Whether the bytes of keys of K order as the keys do. The cases are those of AppendKey.
+template <class K>
+consteval bool HasOrder() {
+  if constexpr (IsWritable<K> || std::is_enum_v<K>) {
+    return true;
+  } else if constexpr (::tusk::internal::HasAdlCodec<K>) {
+    return false;
+  } else if constexpr (internal::kSequence<K>) {
+    return HasOrder<typename K::value_type>();
+  } else if constexpr (internal::HasParts<K>) {
+    using Parts = decltype(internal::PartsOf(std::declval<K&>()));
+    return []<class... P>(std::type_identity<std::tuple<P...>>) {
+      return (HasOrder<std::remove_cvref_t<P>>() && ...);
+    }(std::type_identity<Parts>());
+  } else {
+    return false;
+  }
+}
+
+// Notices when a class of the user's has an operator< that says something else than its bytes,
+// which would otherwise be ignored without a word. It compares each key with the one before.
+template <class K>
+class OrderCheck {
+ public:
+  void See(const K& key, std::string_view bytes) {
+    if constexpr (HasOwnLess()) {
+      if (last_.has_value() &&
+          ((key < *last_ && bytes >= last_bytes_) || (*last_ < key && bytes <= last_bytes_))) {
+        throw std::logic_error(
+            "Comparison method violates its general contract! Keys are sorted field by field, and "
+            "this type's operator< says otherwise: sort by a tuple of what shall count");
+      }
+      last_ = key;
+      last_bytes_.assign(bytes);
+    }
+  }
+
+ private:
+  static consteval bool HasOwnLess() {
+    if constexpr (!std::is_class_v<K> || std::is_same_v<Owned<K>, std::string> ||
+                  internal::kTuple<K> || internal::kSequence<K>) {
+      return false;
+    } else {
+      return Serializable<K> && requires(const K& key) { key < key; };
+    }
+  }
+
+  std::optional<K> last_;
+  std::string last_bytes_;
+};
+
+// Gives each record under the key that F makes of it. With Layout::kPair the value is the record's
+// second part, else the whole record.
+template <Layout kLayout, class F, class T, class... S>
+struct SortEncoder final : Encoder<T, ResultOf<F, const T&, S...>> {
+  static std::unique_ptr<Operator> Decode(Reader& in) { return MakeOperator<SortEncoder>(in); }
+  explicit SortEncoder(Reader& in) { function.DecodeFrom(in); }
+
+  Status Push(std::span<const T> batch) override {
+    return Guarded(
+        "Sorting", function.where, this->partition_, [&] { return records; },
+        [&]() -> Status {
+          for (const T& record : batch) RETURN_IF_ERROR(Add(record));
+          return Status::Ok();
+        });
+  }
+
+  Status Add(const T& record) {
+    const auto& key = function(record);
+    const std::string_view bytes = KeyBytes(key, &this->key_bytes);
+    order.See(key, bytes);
+    ++records;
+    if constexpr (kLayout == Layout::kPair) {
+      return this->sink().Add(bytes, ValueBytes(record.second, &this->value_bytes));
+    } else {
+      return this->sink().Add(bytes, ValueBytes(record, &this->value_bytes));
+    }
+  }
+
+  Function<F, S...> function;
+  OrderCheck<ResultOf<F, const T&, S...>> order;
+  int64_t records = 0;
+};
+
+}  // namespace tusk::rdd
