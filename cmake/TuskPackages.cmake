@@ -26,6 +26,7 @@ tusk_import_library(lz4 lz4.h lz4)
 tusk_import_library(zstdlib zstd.h zstd)
 tusk_import_library(snappylib snappy.h snappy)
 tusk_import_library(bzip2 bzlib.h bz2)
+tusk_import_library(re2lib re2/re2.h re2)
 tusk_import_library(xxhash xxhash.h xxhash)
 
 add_library(tusk_spdlog INTERFACE)

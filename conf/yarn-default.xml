@@ -47,6 +47,11 @@
     <description>A master silent for so long counts as dead. It has as long to register after its start, and to exit after it has unregistered.</description>
   </property>
   <property>
+    <name>tusk.resourcemanager.session-expiry</name>
+    <value>30s</value>
+    <description>A Tusk driver that runs beside its user counts as dead when it is silent for so long. Raise it to keep one stopped in a debugger.</description>
+  </property>
+  <property>
     <name>yarn.nm.liveness-monitor.expiry-interval-ms</name>
     <value>1m</value>
     <description>A NodeManager silent for so long counts as lost, with all it ran; one whose process died after 10 s. Hadoop: 10 min.</description>
@@ -173,7 +178,7 @@
   </property>
   <property>
     <name>yarn.nodemanager.env-whitelist</name>
-    <value>JAVA_HOME,HADOOP_COMMON_HOME,HADOOP_HDFS_HOME,HADOOP_CONF_DIR,CLASSPATH_PREPEND_DISTCACHE,HADOOP_YARN_HOME,HADOOP_HOME,PATH,LANG,TZ,TUSK_CONF_DIR</value>
+    <value>JAVA_HOME,HADOOP_COMMON_HOME,HADOOP_HDFS_HOME,HADOOP_CONF_DIR,CLASSPATH_PREPEND_DISTCACHE,HADOOP_YARN_HOME,HADOOP_MAPRED_HOME,HADOOP_HOME,PATH,LANG,TZ,TUSK_CONF_DIR</value>
     <description>Variables of the NodeManager that containers inherit unless they set them; they see no others of it.</description>
   </property>
   <property>

@@ -17,7 +17,7 @@ packages=(
   # network and security
   libssl-dev libboost-dev libboost-filesystem-dev
   # text, logs, configuration
-  libspdlog-dev libpugixml-dev nlohmann-json3-dev
+  libspdlog-dev libpugixml-dev nlohmann-json3-dev libre2-dev
   # how Python functions travel
   python3-cloudpickle
 )

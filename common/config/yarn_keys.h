@@ -50,6 +50,13 @@ inline constexpr DurationKey kAmExpiry{
     .doc =
         "A master silent for so long counts as dead. It has as long to register after its start, "
         "and to exit after it has unregistered."};
+inline constexpr DurationKey kSessionExpiry{
+    .name = "tusk.resourcemanager.session-expiry",
+    .fallback = 30s,
+    .min = 2s,
+    .doc =
+        "A Tusk driver that runs beside its user counts as dead when it is silent for so long. "
+        "Raise it to keep one stopped in a debugger."};
 inline constexpr DurationKey kNodeExpiry{
     .name = "yarn.nm.liveness-monitor.expiry-interval-ms",
     .fallback = 60s,
@@ -179,7 +186,8 @@ inline constexpr ListKey kEnvWhitelist{
     .name = "yarn.nodemanager.env-whitelist",
     .fallback =
         "JAVA_HOME,HADOOP_COMMON_HOME,HADOOP_HDFS_HOME,HADOOP_CONF_DIR,"
-        "CLASSPATH_PREPEND_DISTCACHE,HADOOP_YARN_HOME,HADOOP_HOME,PATH,LANG,TZ,TUSK_CONF_DIR",
+        "CLASSPATH_PREPEND_DISTCACHE,HADOOP_YARN_HOME,HADOOP_MAPRED_HOME,HADOOP_HOME,"
+        "PATH,LANG,TZ,TUSK_CONF_DIR",
     .doc =
         "Variables of the NodeManager that containers inherit unless they set them; they see no "
         "others of it."};
@@ -199,6 +207,7 @@ inline constexpr KeyRef kYarnKeys[] = {
     &kResourceManagerLinkAddress,
     &kAmMaxAttempts,
     &kAmExpiry,
+    &kSessionExpiry,
     &kNodeExpiry,
     &kMinimumAllocationMb,
     &kMaximumAllocationMb,

@@ -19,6 +19,12 @@
 
 namespace tusk::yarnlite {
 
+namespace exit_status {
+// The container needs what no NodeManager has. The ResourceManager fails its application, so no
+// master sees this status.
+inline constexpr int kNoNodeCanRunIt = -1001;
+}  // namespace exit_status
+
 // ---- NodeManager to ResourceManager
 
 struct NodeRegistration {

@@ -290,6 +290,7 @@ void NodeManager::CleanUp(const ApplicationId& id) {
                   [&](const auto& entry) { return entry.first.attempt.application == id; });
   }
   files_->Unregister(id);
+  shuffle_->Unregister(id);
   localizer_->Forget(id);
   for (const std::string& dir : ApplicationDirs(user, id)) options_.job_user.RemoveTree(dir);
   LOG_INFO("application cleaned up id={}", id.ToString());

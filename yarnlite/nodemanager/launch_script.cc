@@ -6,9 +6,17 @@
 
 #include "common/base/bytes.h"
 #include "common/base/hex.h"
+#include "yarnlite/nodemanager/shuffle_handler.h"
 
 namespace tusk::yarnlite {
 namespace {
+
+// The container's shell decides, since a job may choose its own Java. Java 8 has no modules and
+// refuses these options.
+constexpr std::string_view kAddOpens =
+    "$(test ! -f \"$JAVA_HOME/lib/modules\" || echo --add-opens=java.base/java.lang=ALL-UNNAMED"
+    " --add-exports=java.base/sun.net.dns=ALL-UNNAMED"
+    " --add-exports=java.base/sun.net.util=ALL-UNNAMED)";
 
 void ReplaceAll(std::string* text, std::string_view what, std::string_view with) {
   for (size_t at = 0; (at = text->find(what, at)) != std::string::npos; at += with.size()) {
@@ -139,7 +147,9 @@ std::vector<std::pair<std::string, std::string>> Fixed(const LaunchScriptInput& 
   if (input.file_service_port > 0) {
     std::string port;
     AppendBigEndian<int32_t>(&port, input.file_service_port);
-    fixed.emplace_back(std::string("NM_AUX_SERVICE_") + kFileServiceName, ToBase64(port));
+    for (const char* service : {kFileServiceName, kShuffleServiceName}) {
+      fixed.emplace_back(std::string("NM_AUX_SERVICE_") + service, ToBase64(port));
+    }
   }
   return fixed;
 }
@@ -150,7 +160,7 @@ std::string ExpandLaunchText(const std::string& text, const std::string& log_dir
   std::string out = text;
   ReplaceAll(&out, "<LOG_DIR>", log_dir);
   ReplaceAll(&out, "<CPS>", ":");
-  ReplaceAll(&out, "<ADD_OPENS>", "");
+  ReplaceAll(&out, "<ADD_OPENS>", kAddOpens);
   // Only around names: "{{" may be the program's own text.
   for (size_t at = 0; (at = out.find("{{", at)) != std::string::npos;) {
     const size_t end = out.find("}}", at);
@@ -211,6 +221,7 @@ StatusOr<std::string> MakeLaunchScript(const LaunchScriptInput& input,
     }
     script += "ln -sf -- " + QuotedLiteral(target) + " " + QuotedLiteral(name) + "\n";
   }
+  script += "[ -e tmp ] || /bin/mkdir tmp\n";  // Java's containers name it as java.io.tmpdir.
   std::string command;
   for (const std::string& part : context.commands) {
     command += (command.empty() ? "" : " ") + ExpandLaunchText(part, input.log_dir);

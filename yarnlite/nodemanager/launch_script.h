@@ -1,8 +1,8 @@
 // The script that a container's command runs in: environment, links to localized files, command.
 //
 // YARN's expansion: "{{VAR}}" becomes "$VAR", "<CPS>" ":", "<LOG_DIR>" the container's log
-// directory, "<ADD_OPENS>" nothing. Values may refer to each other and to what the NodeManager
-// sets; a shell expands them.
+// directory, "<ADD_OPENS>" the options that open Java's modules to Hadoop. Values may refer to each
+// other and to what the NodeManager sets; a shell expands them.
 //
 // Two shells read a command, as in Hadoop: the script's, for which it stands in double quotes, and
 // the one that runs it. Clients count on it: Spark writes a program's '$' as "\$". Values of the

@@ -1,5 +1,6 @@
 #include "yarnlite/nodemanager/localizer.h"
 
+#include <re2/re2.h>
 #include <sys/stat.h>
 
 #include <algorithm>
@@ -7,6 +8,7 @@
 #include <filesystem>
 #include <set>
 
+#include "common/base/hex.h"
 #include "common/base/log.h"
 #include "common/process/child_process.h"
 #include "yarnlite/nodemanager/local_dirs.h"
@@ -41,21 +43,39 @@ Status Untar(const std::string& archive, const std::string& directory) {
 }
 
 // An archive may hold folders and files that are closed even to their owner: neither the container
-// could read them, nor could we remove them.
+// could read them, nor could we remove them. As in Hadoop all files can be run: a jar has no modes.
 void OpenToOwner(const std::string& directory) {
   ForEachBelow(directory, [](const fs::directory_entry& entry) {
     std::error_code error;
     if (entry.is_symlink(error)) return;
-    const fs::perms wanted =
-        entry.is_directory(error) ? fs::perms::owner_all : fs::perms::owner_read;
+    const fs::perms wanted = entry.is_directory(error)
+                                 ? fs::perms::owner_all
+                                 : fs::perms::owner_read | fs::perms::owner_exec;
     if ((entry.status(error).permissions() & wanted) == wanted) return;
     fs::permissions(entry.path(), wanted, fs::perm_options::add, error);
   });
 }
 
+// Unpacks the entries whose whole name fits `pattern`, and puts the jar itself beside them. The
+// pattern is a stranger's; RE2 takes linear time for any.
+Status UnjarAndKeep(const std::string& jar, const std::string& directory,
+                    const std::string& pattern) {
+  const RE2 wanted(pattern.empty() ? ".*" : pattern, RE2::Quiet);
+  if (!wanted.ok()) {
+    return InvalidArgumentError(
+        "its pattern cannot be used (" + wanted.error() +
+        "): write mapreduce.job.jar.unpack.pattern in RE2's syntax, without look-arounds");
+  }
+  RETURN_IF_ERROR(
+      Unzip(jar, directory, [&](const std::string& name) { return RE2::FullMatch(name, wanted); }));
+  std::error_code error;
+  fs::rename(jar, directory + "/" + BaseName(directory), error);
+  return error ? ErrnoError("rename " + jar, error.value()) : Status::Ok();
+}
+
 // Replaces the archive by a directory of the same name with its contents. A file whose name is that
-// of no archive stays as it is, as in Hadoop.
-Status Unpack(const std::string& path) {
+// of no archive stays as it is, and a pattern counts only for a jar, as in Hadoop.
+Status Unpack(const std::string& path, const LocalResource& resource) {
   const bool zip = EndsWith(path, {".zip", ".jar"});
   if (!zip && !EndsWith(path, {".tar", ".tar.gz", ".tgz", ".tar.bz2", ".tar.xz"})) {
     LOG_WARN("no archive by its name, left as it is path={}", path);
@@ -66,11 +86,20 @@ Status Unpack(const std::string& path) {
   fs::rename(path, archive, error);
   if (error) return ErrnoError("rename " + path, error.value());
   RETURN_IF_ERROR(MakeClosedDirs(path));
-  const Status unpacked = zip ? Unzip(archive, path) : Untar(archive, path);
+  const bool by_pattern =
+      resource.type == LocalResource::Type::kPattern && EndsWith(path, {".jar"});
+  const Status unpacked = by_pattern ? UnjarAndKeep(archive, path, resource.pattern)
+                          : zip      ? Unzip(archive, path)
+                                     : Untar(archive, path);
   if (!unpacked.ok()) return unpacked.WithContext("unpacking " + BaseName(path));
   OpenToOwner(path);
   fs::remove(archive, error);
   return Status::Ok();
+}
+
+bool IsDirectory(const std::string& path) {
+  std::error_code error;
+  return fs::is_directory(path, error);
 }
 
 int64_t BytesBelow(const std::string& path) {
@@ -125,7 +154,13 @@ StatusOr<std::vector<LocalizedFile>> Localizer::Localize(
     auto entry = Obtain(application, user, resource);
     if (!entry.ok()) return entry.status();
     const std::string path = (*entry)->path;
-    files.push_back({name, path, *std::move(entry)});
+    if (BaseName(name) == "*" && IsDirectory(path)) {
+      ForEachIn(path, [&](const fs::directory_entry& file) {
+        files.push_back({file.path().filename(), file.path(), *entry});
+      });
+    } else {
+      files.push_back({name, path, *std::move(entry)});
+    }
   }
   Evict();
   return files;
@@ -141,7 +176,8 @@ StatusOr<std::shared_ptr<Localizer::Entry>> Localizer::Obtain(const ApplicationI
   if (of_application) below = ApplicationDirectory("", user, application);
   const std::string key = below + "|" + std::to_string(static_cast<int>(resource.type)) + "|" +
                           std::to_string(resource.size_bytes) + "|" +
-                          std::to_string(resource.timestamp_ms) + "|" + resource.uri;
+                          std::to_string(resource.timestamp_ms) + "|" + ToHex(resource.pattern) +
+                          "|" + resource.uri;
   std::shared_ptr<Entry> entry;
   {
     MutexLock lock(mu_);
@@ -184,10 +220,6 @@ StatusOr<std::shared_ptr<Localizer::Entry>> Localizer::Obtain(const ApplicationI
 }
 
 Status Localizer::FetchInto(Entry* entry, const std::string& user, const LocalResource& resource) {
-  if (resource.type == LocalResource::Type::kPattern) {
-    return UnimplementedError("local resources of type PATTERN are not supported yet: " +
-                              resource.uri);
-  }
   // A file of this machine would be read with our rights: the cluster's secret, for instance.
   if (job_user_.is_separate() && !resource.uri.starts_with("hdfs://")) {
     return PermissionDeniedError("local resource " + resource.uri +
@@ -201,7 +233,7 @@ Status Localizer::FetchInto(Entry* entry, const std::string& user, const LocalRe
         "Resource " + resource.uri + " changed on src filesystem (expected " +
         std::to_string(resource.timestamp_ms) + ", was " + std::to_string(info->modified_ms) + ")");
   }
-  if (resource.size_bytes >= 0 && info->size_bytes != resource.size_bytes) {
+  if (!info->is_directory && resource.size_bytes >= 0 && info->size_bytes != resource.size_bytes) {
     return FailedPreconditionError(
         "Resource " + resource.uri + " changed on src filesystem (expected size " +
         std::to_string(resource.size_bytes) + ", was " + std::to_string(info->size_bytes) + ")");
@@ -214,8 +246,10 @@ Status Localizer::FetchInto(Entry* entry, const std::string& user, const LocalRe
     return ErrnoError("chmod " + entry->directory, errno);
   }
   RETURN_IF_ERROR(source_->Fetch(resource.uri, user, entry->path));
-  if (resource.type == LocalResource::Type::kArchive) {
-    RETURN_IF_ERROR(Unpack(entry->path));
+  if (IsDirectory(entry->path)) {
+    OpenToOwner(entry->path);
+  } else if (resource.type != LocalResource::Type::kFile) {
+    RETURN_IF_ERROR(Unpack(entry->path, resource));
   } else if (::chmod(entry->path.c_str(), 0500) != 0) {
     return ErrnoError("chmod " + entry->path, errno);
   }

@@ -36,8 +36,10 @@ class ResourceSource {
   struct Info {
     int64_t size_bytes = 0;
     int64_t modified_ms = 0;
+    bool is_directory = false;
   };
   virtual StatusOr<Info> Stat(const std::string& uri, const std::string& user) = 0;
+  // A directory is copied with all that lies below it.
   virtual Status Fetch(const std::string& uri, const std::string& user,
                        const std::string& to_file) = 0;
 };
@@ -56,7 +58,8 @@ class Localizer {
             ResourceSource* source, double max_utilization = 90, JobUser job_user = {});
 
   // All of `resources`, or the first error: "Resource ... changed on src filesystem (expected 1,
-  // was 2)" when the file is not the one that was submitted.
+  // was 2)" when the file is not the one that was submitted. A directory whose name is like
+  // "libjars/*" gives each of its files under the file's own name.
   StatusOr<std::vector<LocalizedFile>> Localize(
       const ApplicationId& application, const std::string& user,
       const std::map<std::string, LocalResource>& resources) EXCLUDES(mu_);

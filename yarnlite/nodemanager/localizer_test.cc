@@ -182,10 +182,32 @@ TEST_F(LocalizerTest, UnpacksTarArchivesIntoADirectory) {
   EXPECT_EQ(folder.st_mode & 0700, 0700u) << "closed to its owner";
 }
 
-TEST_F(LocalizerTest, WhatIsNotSupportedSaysSo) {
-  LocalResource resource = Resource("hdfs://n/job", 7);
+TEST_F(LocalizerTest, APatternUnpacksPartOfAJarAndKeepsTheJar) {
+  std::filesystem::create_directories(dir_.File("lib"));
+  std::ofstream(dir_.File("lib/tool")) << "tool";
+  std::ofstream(dir_.File("Main.class")) << "main";
+  ASSERT_OK(RunCommand({.argv = {"python3", "-m", "zipfile", "-c", dir_.File("jar"),
+                                 dir_.File("lib"), dir_.File("Main.class")}},
+                       "", std::chrono::seconds(60)));
+  source_.files["hdfs://n/job.jar"] = source_.files["hdfs://n/job.zip"] = Content(dir_.File("jar"));
+  LocalResource resource = Resource("hdfs://n/job.jar", -1);
   resource.type = LocalResource::Type::kPattern;
-  EXPECT_THAT(Get(one_, resource), MessageContains("not supported yet"));
+  resource.pattern = "(?:classes/|lib/).*|Main";
+  ASSERT_OK_AND_ASSIGN(const auto part, Get(one_, resource));
+  EXPECT_EQ(Content(part[0].path + "/job.jar"), Content(dir_.File("jar")));
+  EXPECT_EQ(::access((part[0].path + "/lib/tool").c_str(), X_OK), 0);
+  EXPECT_FALSE(std::filesystem::exists(part[0].path + "/Main.class"));
+
+  resource.pattern = "";
+  ASSERT_OK_AND_ASSIGN(const auto all, Get(one_, resource));
+  EXPECT_EQ(Content(all[0].path + "/Main.class"), "main");
+
+  resource.pattern = "(lib";
+  EXPECT_THAT(Get(one_, resource), MessageContains("job.jar: its pattern cannot be used"));
+
+  resource.uri = "hdfs://n/job.zip";
+  ASSERT_OK_AND_ASSIGN(const auto zip, Get(one_, resource));
+  EXPECT_EQ(Content(zip[0].path + "/Main.class"), "main");
 }
 
 TEST_F(LocalizerTest, AnArchiveWithTheNameOfNoneStaysAFile) {

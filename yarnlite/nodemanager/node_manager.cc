@@ -6,6 +6,7 @@
 
 #include "common/base/log.h"
 #include "common/base/random.h"
+#include "common/security/credentials.h"
 #include "yarnlite/nodemanager/local_dirs.h"
 
 namespace tusk::yarnlite {
@@ -37,17 +38,53 @@ std::string AllBad(const std::vector<std::string>& directories, const char* kind
   return count + "/" + count + " " + kind + " are bad: [ " + problems + " ]";
 }
 
+constexpr const char* kNoSparkShuffle =
+    "The auxService:spark_shuffle does not exist: Tusk has no external shuffle service for Spark. "
+    "Set spark.shuffle.service.enabled=false; dynamic allocation works with "
+    "spark.dynamicAllocation.shuffleTracking.enabled=true";
+
+// What a container asks of the node's auxiliary services.
+struct ServiceRequests {
+  std::optional<std::string> files_secret;
+  std::optional<Token> job_token;
+  bool spark_shuffle = false;
+};
+
+StatusOr<ServiceRequests> ReadServiceData(const ContainerLaunchContext& context) {
+  ServiceRequests requests;
+  for (const auto& [service, data] : context.service_data) {
+    if (service == kFileServiceName) {
+      requests.files_secret = data;
+    } else if (service == kShuffleServiceName) {
+      const auto token = ParseToken(data);
+      if (!token.ok() || token->password.empty()) {
+        return InvalidArgumentError("the service data for " + service + " is no job token",
+                                    Reason::kYarn);
+      }
+      requests.job_token = *token;
+    } else if (service == "spark_shuffle") {
+      requests.spark_shuffle = true;
+    } else {
+      return NotFoundError("The auxService:" + service + " does not exist",
+                           Reason::kInvalidAuxService);
+    }
+  }
+  return requests;
+}
+
 }  // namespace
 
 NodeManager::NodeManager(NodeManagerOptions options, const Clock* clock, Executor* executor,
-                         Executor* preparers, Localizer* localizer, LocalFileService* files)
+                         Executor* preparers, Localizer* localizer, LocalFileService* files,
+                         ShuffleHandler* shuffle)
     : options_(std::move(options)),
       incarnation_(static_cast<int64_t>(SecureRandomSeed() >> 1)),
       clock_(clock),
       executor_(executor),
       preparers_(preparers),
       localizer_(localizer),
-      files_(files) {}
+      files_(files),
+      shuffle_(shuffle) {}
 
 void NodeManager::Attach(ContainerRunner* runner, NodeReporter* reporter) {
   runner_ = runner;
@@ -102,11 +139,7 @@ Status NodeManager::Start(const ApplicationAttemptId& caller, const Token& conta
   ASSIGN_OR_RETURN(const ContainerClaims claims,
                    CheckContainerToken(container_secrets_, container_token));
   *id = claims.id;
-  for (const auto& [service, data] : context.service_data) {
-    if (service == kFileServiceName) continue;
-    return NotFoundError("The auxService:" + service + " does not exist",
-                         Reason::kInvalidAuxService);
-  }
+  ASSIGN_OR_RETURN(const ServiceRequests services, ReadServiceData(context));
   const ApplicationId& application = claims.id.attempt.application;
   {
     MutexLock lock(mu_);
@@ -118,10 +151,14 @@ Status NodeManager::Start(const ApplicationAttemptId& caller, const Token& conta
     users_[application] = claims.user;
     ++started_;
   }
-  if (const auto secret = context.service_data.find(kFileServiceName);
-      secret != context.service_data.end()) {
-    files_->Register(application, secret->second, ApplicationDirs(claims.user, application));
+  if (services.spark_shuffle) {
+    // If only the call were refused, Spark would try again for ever and tell its user nothing.
+    Finish(claims.id, exit_status::kNoNodeCanRunIt, kNoSparkShuffle);
+    return Status::Ok();
   }
+  const std::vector<std::string> dirs = ApplicationDirs(claims.user, application);
+  if (services.files_secret) files_->Register(application, *services.files_secret, dirs);
+  if (services.job_token) shuffle_->Register(application, services.job_token->password, dirs);
   LOG_INFO("container accepted id={} user={} resource={}", claims.id.ToString(), claims.user,
            claims.resource.ToString());
   preparers_->Post([this, container = claims.id] { Prepare(container); });

@@ -31,6 +31,7 @@
 #include "yarnlite/nodemanager/job_user.h"
 #include "yarnlite/nodemanager/local_file_service.h"
 #include "yarnlite/nodemanager/localizer.h"
+#include "yarnlite/nodemanager/shuffle_handler.h"
 #include "yarnlite/wire/tokens.h"
 
 namespace tusk::yarnlite {
@@ -64,7 +65,8 @@ class NodeManager {
   // `preparers` fetch containers' files, which may take long or hang; what ends and what is removed
   // goes to `executor`.
   NodeManager(NodeManagerOptions options, const Clock* clock, Executor* executor,
-              Executor* preparers, Localizer* localizer, LocalFileService* files);
+              Executor* preparers, Localizer* localizer, LocalFileService* files,
+              ShuffleHandler* shuffle);
   // Before the first container.
   void Attach(ContainerRunner* runner, NodeReporter* reporter);
 
@@ -139,6 +141,7 @@ class NodeManager {
   Executor* const preparers_;
   Localizer* const localizer_;
   LocalFileService* const files_;
+  ShuffleHandler* const shuffle_;
   ContainerRunner* runner_ = nullptr;
   NodeReporter* reporter_ = nullptr;
   TokenSecrets nm_secrets_;

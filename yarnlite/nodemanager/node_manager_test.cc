@@ -53,7 +53,7 @@ class NodeManagerTest : public testing::Test {
   NodeManagerTest()
       : localizer_({dir_.File("local")}, 1 << 30, &clock_, &source_),
         files_(&clock_),
-        node_(Options(), &clock_, &executor_, &executor_, &localizer_, &files_) {
+        node_(Options(), &clock_, &executor_, &executor_, &localizer_, &files_, &shuffle_) {
     container_secrets_.Roll();
     nm_secrets_.Roll();
   }
@@ -116,6 +116,7 @@ class NodeManagerTest : public testing::Test {
   RecordingReporter reporter_;
   Localizer localizer_;
   LocalFileService files_;
+  ShuffleHandler shuffle_;
   NodeManager node_;
   std::unique_ptr<ContainerRunner> runner_;
   TokenSecrets container_secrets_;
@@ -168,9 +169,22 @@ TEST_F(NodeManagerTest, RefusesExpiredForeignAndRepeatedTokens) {
 }
 
 TEST_F(NodeManagerTest, RefusesAnUnknownAuxiliaryService) {
-  EXPECT_THAT(Start(Claims(2), "true", {{"mapreduce_shuffle", "x"}}),
+  EXPECT_THAT(Start(Claims(2), "true", {{"tez_shuffle", "x"}}),
               HasReason(Reason::kInvalidAuxService));
   EXPECT_OK(Start(Claims(2), "true", {{"tusk_files", "secret"}}));
+}
+
+TEST_F(NodeManagerTest, TheShuffleServiceNeedsAJobToken) {
+  EXPECT_THAT(Start(Claims(2), "true", {{"mapreduce_shuffle", "x"}}),
+              MessageContains("is no job token"));
+}
+
+TEST_F(NodeManagerTest, AContainerThatNeedsSparksShuffleServiceEndsWithAdvice) {
+  ASSERT_OK(Start(Claims(2), "true", {{"spark_shuffle", ""}}));
+  ASSERT_TRUE(Completed(1));
+  EXPECT_THAT(reporter_.started, IsEmpty());
+  EXPECT_EQ(reporter_.completed[0].exit_status, exit_status::kNoNodeCanRunIt);
+  EXPECT_THAT(reporter_.completed[0].diagnostics, HasSubstr("spark.shuffle.service.enabled=false"));
 }
 
 TEST_F(NodeManagerTest, StopsWithSigtermAndThenSigkill) {

@@ -17,6 +17,17 @@ std::string ExplainUnfitProgram(std::string_view errors, const std::string& host
     return fmt::format("the program is not for the processor of worker {}: build it for {}", host,
                        system.machine);
   }
+  if (line.ends_with("/bin/java: No such file or directory")) {
+    return fmt::format(
+        "worker {} has no Java ({}): install it, or start the NodeManager with JAVA_HOME set", host,
+        line);
+  }
+  if (errors.find("Could not find or load main class org.apache.hadoop.mapred") != errors.npos) {
+    return fmt::format(
+        "worker {} does not find the jars of Hadoop's MapReduce: start the NodeManager with "
+        "HADOOP_HOME set, or name them in mapreduce.application.classpath",
+        host);
+  }
   constexpr std::string_view kBefore = ": version `";
   const size_t before = line.find(kBefore);
   const size_t end = line.find("' not found (required by ", before);

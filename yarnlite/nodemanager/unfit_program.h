@@ -10,7 +10,8 @@
 namespace tusk::yarnlite {
 
 // Returns one sentence when the last line of `errors`, the container's standard error, says that
-// the program is for a newer system or another processor than `host` has. Else it returns "".
+// the program is for a newer system or another processor than `host` has, or that Java or Hadoop's
+// jars are missing. Else it returns "".
 std::string ExplainUnfitProgram(std::string_view errors, const std::string& host);
 
 }  // namespace tusk::yarnlite

@@ -21,5 +21,15 @@ TEST(UnfitProgramTest, AProgramThatRanKeepsItsOwnWords) {
   EXPECT_EQ(ExplainUnfitProgram(kTooOld + "no input\n", "w1"), "");
 }
 
+TEST(UnfitProgramTest, SaysWhereJavaOrHadoopsJarsAreMissing) {
+  EXPECT_TRUE(ExplainUnfitProgram("/bin/bash: line 1: /bin/java: No such file or directory\n", "w1")
+                  .starts_with("worker w1 has no Java"));
+  EXPECT_TRUE(
+      ExplainUnfitProgram("Error: Could not find or load main class "
+                          "org.apache.hadoop.mapreduce.v2.app.MRAppMaster\nCaused by: ...\n",
+                          "w1")
+          .starts_with("worker w1 does not find the jars"));
+}
+
 }  // namespace
 }  // namespace tusk::yarnlite

@@ -297,7 +297,8 @@ Status ExtractEntry(const Archive& archive, const Entry& entry, const std::strin
 
 }  // namespace
 
-Status Unzip(const std::string& archive_path, const std::string& directory) {
+Status Unzip(const std::string& archive_path, const std::string& directory,
+             const std::function<bool(const std::string&)>& wanted) {
   Descriptor file(::open(archive_path.c_str(), O_RDONLY | O_CLOEXEC));
   struct stat info{};
   if (file.get() < 0 || ::fstat(file.get(), &info) != 0) {
@@ -307,6 +308,7 @@ Status Unzip(const std::string& archive_path, const std::string& directory) {
   ASSIGN_OR_RETURN(const std::vector<Entry> entries, archive.Entries());
   std::vector<Link> links;
   for (const Entry& entry : entries) {
+    if (wanted && !wanted(entry.name)) continue;
     const Status done = ExtractEntry(archive, entry, directory, &links);
     if (!done.ok()) return done.WithContext(entry.name);
   }

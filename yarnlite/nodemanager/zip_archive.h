@@ -6,6 +6,7 @@
 // Functions over the file system; no state.
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "common/base/status.h"
@@ -13,7 +14,9 @@
 namespace tusk::yarnlite {
 
 // Makes the archive's files below `directory`, which is there. kDataLoss for an archive that is cut
-// or damaged, kUnimplemented for an encrypted one or another compression.
-Status Unzip(const std::string& archive, const std::string& directory);
+// or damaged, kUnimplemented for an encrypted one or another compression. With `wanted`, only the
+// entries whose names it accepts are made.
+Status Unzip(const std::string& archive, const std::string& directory,
+             const std::function<bool(const std::string&)>& wanted = nullptr);
 
 }  // namespace tusk::yarnlite

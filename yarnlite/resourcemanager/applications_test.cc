@@ -350,6 +350,44 @@ TEST_F(ResourceManagerTest, SubmittingTwiceIsOneApplication) {
   EXPECT_THAT(link_.sent[1].launches, SizeIs(1));
 }
 
+TEST_F(ResourceManagerTest, ASilentUnmanagedMasterOfTuskIsGivenUpAfterHalfAMinute) {
+  AddNode(1);
+  ApplicationSubmission ours = Submission(), foreign = Submission("YARN");
+  for (ApplicationSubmission* submission : {&ours, &foreign}) {
+    submission->unmanaged = true;
+    ASSERT_OK(rm_->Submit(alice_, *submission));
+    ASSERT_OK(rm_->RegisterMaster(AttemptOf(submission->id), {"127.0.0.1", 1, ""}));
+  }
+  Allocate(AttemptOf(ours.id), 0, {Ask(1)});
+  clock_.Advance(std::chrono::seconds(29));
+  rm_->Tick();
+  EXPECT_EQ(rm_->UsedAndTotal().first.memory_mb, 512);
+  clock_.Advance(std::chrono::seconds(1));
+  rm_->Tick();
+  EXPECT_EQ(rm_->UsedAndTotal().first.memory_mb, 0);
+  EXPECT_EQ(Report(ours.id).state, ApplicationState::kFailed);
+  EXPECT_EQ(Report(foreign.id).state, ApplicationState::kRunning);
+}
+
+TEST_F(ResourceManagerTest, SparkCountsAsRunningFromItsFirstAllocate) {
+  AddNode(1);
+  const ApplicationAttemptId attempt = RunMaster("SPARK");
+  EXPECT_EQ(Report(attempt.application).state, ApplicationState::kAccepted);
+  Allocate(attempt, 0);
+  EXPECT_EQ(Report(attempt.application).state, ApplicationState::kRunning);
+}
+
+TEST_F(ResourceManagerTest, AContainerThatNoNodeCanRunFailsItsApplicationAtOnce) {
+  AddNode(1);
+  const ApplicationAttemptId attempt = RunMaster("SPARK");
+  Allocate(attempt, 0, {Ask(2)});
+  Completed(1, {attempt, 2}, exit_status::kNoNodeCanRunIt);
+  Completed(1, {attempt, 3}, exit_status::kNoNodeCanRunIt);
+  EXPECT_EQ(Report(attempt.application).state, ApplicationState::kFailed);
+  EXPECT_THAT(Report(attempt.application).diagnostics, testing::HasSubstr("it ended"));
+  EXPECT_EQ(rm_->UsedAndTotal().first.memory_mb, 0);
+}
+
 TEST_F(ResourceManagerTest, AnUnmanagedMastersOwnerGetsItsToken) {
   AddNode(1);
   ApplicationSubmission submission = Submission();

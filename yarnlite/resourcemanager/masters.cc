@@ -21,6 +21,13 @@ bool CountsAsFailure(int exit_code) {
          exit_code != exit_status::kPreempted && exit_code != exit_status::kKilledByResourceManager;
 }
 
+// Between registering and its first allocate, Spark's master adds a filter to the pages of a driver
+// in client mode. The driver starts those pages once it sees RUNNING, and dies of a
+// ConcurrentModificationException if the two meet. So it sees RUNNING a moment later than in Hadoop.
+bool RunsFromFirstAllocate(const Application& application) {
+  return application.submission.type == "SPARK";
+}
+
 Status AttemptGone(const ApplicationAttemptId& id) {
   return NotFoundError(
       "Application attempt " + id.ToString() + " doesn't exist in ApplicationMasterService cache.",
@@ -102,7 +109,9 @@ void ResourceManager::AttemptFailedLocked(Application* application, Attempt* att
   EndAttemptLocked(application, attempt, Attempt::State::kFailed, diagnostics,
                    exit_status::kKilledByResourceManager, /*spare_master=*/false);
   const int failures = CountedFailures(*application, clock_->WallMillis());
-  if (failures < application->max_attempts && !application->submission.unmanaged) {
+  const bool may_retry =
+      !application->submission.unmanaged && exit_code != exit_status::kNoNodeCanRunIt;
+  if (may_retry && failures < application->max_attempts) {
     application->state = ApplicationState::kAccepted;
     application->progress = 0;
     application->diagnostics = diagnostics;
@@ -250,7 +259,7 @@ StatusOr<MasterRegistered> ResourceManager::RegisterMaster(const ApplicationAtte
       attempt->host = address.host;
       attempt->rpc_port = address.rpc_port;
       attempt->tracking_url = address.tracking_url;
-      application->state = ApplicationState::kRunning;
+      if (!RunsFromFirstAllocate(*application)) application->state = ApplicationState::kRunning;
       ChangedLocked(application);
     }
   }
@@ -295,7 +304,9 @@ std::optional<StatusOr<AllocateAnswer>> ResourceManager::AllocateLocked(
   for (const ContainerId& container : request.release) ReleaseLocked(attempt, container);
   const bool moved = !request.tracking_url.empty() && request.tracking_url != attempt->tracking_url;
   if (moved) attempt->tracking_url = request.tracking_url;
-  if (moved || application->progress != request.progress) {
+  const bool begins = application->state == ApplicationState::kAccepted;
+  if (begins) application->state = ApplicationState::kRunning;
+  if (begins || moved || application->progress != request.progress) {
     application->progress = request.progress;
     ChangedLocked(application);
   }

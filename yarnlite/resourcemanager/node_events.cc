@@ -267,6 +267,10 @@ void ResourceManager::CompletedLocked(const ContainerStatus& status) {
     MasterEndedLocked(application, attempt, told);
     return;
   }
+  if (status.exit_status == exit_status::kNoNodeCanRunIt) {
+    AttemptFailedLocked(application, attempt, status.exit_status, status.diagnostics);
+    return;
+  }
   attempt->session.news().completed.push_back(std::move(told));
   FeedLocked(attempt);
 }

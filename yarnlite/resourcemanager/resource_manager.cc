@@ -30,6 +30,13 @@ Status CheckSize(const ApplicationSubmission& submission) {
                               Reason::kYarn);
 }
 
+// No NodeManager reports the death of an unmanaged master. Tusk's own call every second, so a much
+// shorter silence than Hadoop's tells it.
+Duration MasterExpiry(const ResourceManagerOptions& options, const Application& application) {
+  if (!application.submission.unmanaged || !application.is_tusk()) return options.master_expiry;
+  return std::min(options.master_expiry, options.session_expiry);
+}
+
 }  // namespace
 
 ResourceManager::ResourceManager(ResourceManagerOptions options,
@@ -152,6 +159,11 @@ ApplicationReport ResourceManager::ReportLocked(const Application& application,
     }
   }
   if (report.original_tracking_url.empty()) report.original_tracking_url = "N/A";
+  // The masters of Spark and MapReduce answer only the proxy.
+  if (!application.is_tusk() && !options_.web_address.empty()) {
+    report.tracking_url =
+        "http://" + options_.web_address + "/proxy/" + application.id().ToString() + "/";
+  }
   if (report.tracking_url.empty() && !options_.web_address.empty()) {
     report.tracking_url =
         "http://" + options_.web_address + "/cluster/app/" + application.id().ToString();
@@ -404,7 +416,8 @@ void ResourceManager::TickApplicationLocked(Application* application, TimePoint 
     return;
   }
   const bool lives = attempt->registered || attempt->state == Attempt::State::kLaunched;
-  if (lives && !attempt->session.holds() && attempt->last_heard + options_.master_expiry <= now) {
+  const Duration expiry = MasterExpiry(options_, *application);
+  if (lives && !attempt->session.holds() && attempt->last_heard + expiry <= now) {
     AttemptFailedLocked(application, attempt, exit_status::kInvalid,
                         "ApplicationMaster for attempt " + attempt->id.ToString() + " timed out");
     return;

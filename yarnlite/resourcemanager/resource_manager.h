@@ -43,6 +43,7 @@ struct ResourceManagerOptions {
   Duration heartbeat_interval = std::chrono::seconds(1);
   // Also from its launch to its registration, and from unregistering to its exit.
   Duration master_expiry = std::chrono::minutes(15);
+  Duration session_expiry = std::chrono::seconds(30);    // of Tusk's unmanaged masters
   Duration hold = std::chrono::seconds(1);               // of calls without news (design 5)
   Duration container_expiry = std::chrono::minutes(10);  // from its grant to its start
   size_t max_completed = 1000;                           // ended applications still shown

@@ -33,9 +33,11 @@ Status StartContainers(NodeManager* core, RpcCall& call, const StartContainersRe
                        StartContainersResponseProto* out) {
   ASSIGN_OR_RETURN(const ApplicationAttemptId caller, CallerOf(call));
   if (const int port = core->options().file_service_port; port > 0) {
-    auto* service = out->add_services_meta_data();
-    service->set_key(kFileServiceName);
-    AppendBigEndian<int32_t>(service->mutable_value(), port);
+    for (const char* name : {kFileServiceName, kShuffleServiceName}) {
+      auto* service = out->add_services_meta_data();
+      service->set_key(name);
+      AppendBigEndian<int32_t>(service->mutable_value(), port);
+    }
   }
   for (const auto& request : in.start_container_request()) {
     ContainerId id;

@@ -1,6 +1,7 @@
 #include "yarnlite/nodemanager/server/dfs_resource_source.h"
 
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -25,6 +26,28 @@ Status CopyTo(FileReader* from, int fd, const std::string& name) {
       done += static_cast<size_t>(n);
     }
   }
+}
+
+Status CopyFile(FileSystem* files, const std::string& path, const std::string& to_file) {
+  ASSIGN_OR_RETURN(const auto reader, files->Open(path));
+  const int fd = ::open(to_file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+  if (fd < 0) return ErrnoError("create " + to_file, errno);
+  Status copied = CopyTo(reader.get(), fd, to_file);
+  if (::close(fd) != 0 && copied.ok()) copied = ErrnoError("write " + to_file, errno);
+  return copied;
+}
+
+// The system's limit on the length of a path bounds the depth.
+Status CopyTree(FileSystem* files, const FileEntry& from, const std::string& to) {
+  if (!from.status.is_directory()) return CopyFile(files, from.path, to);
+  // This also fails for a listing that names "..", since that exists.
+  if (::mkdir(to.c_str(), 0700) != 0) return ErrnoError("create " + to, errno);
+  ASSIGN_OR_RETURN(const std::vector<FileEntry> children, files->ListStatus(from.path));
+  for (const FileEntry& child : children) {
+    RETURN_IF_ERROR(
+        CopyTree(files, child, to + "/" + child.path.substr(child.path.rfind('/') + 1)));
+  }
+  return Status::Ok();
 }
 
 }  // namespace
@@ -55,21 +78,14 @@ StatusOr<ResourceSource::Info> DfsResourceSource::Stat(const std::string& uri,
                                                        const std::string& user) {
   ASSIGN_OR_RETURN(const Place place, Find(uri, user));
   ASSIGN_OR_RETURN(const FileStatus status, place.files->GetStatus(place.path));
-  if (status.is_directory()) {
-    return InvalidArgumentError("local resource " + uri + " is a directory");
-  }
-  return Info{status.length, status.modification_time_ms};
+  return Info{status.length, status.modification_time_ms, status.is_directory()};
 }
 
 Status DfsResourceSource::Fetch(const std::string& uri, const std::string& user,
                                 const std::string& to_file) {
   ASSIGN_OR_RETURN(const Place place, Find(uri, user));
-  ASSIGN_OR_RETURN(const auto reader, place.files->Open(place.path));
-  const int fd = ::open(to_file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-  if (fd < 0) return ErrnoError("create " + to_file, errno);
-  Status copied = CopyTo(reader.get(), fd, to_file);
-  if (::close(fd) != 0 && copied.ok()) copied = ErrnoError("write " + to_file, errno);
-  return copied;
+  ASSIGN_OR_RETURN(const FileStatus status, place.files->GetStatus(place.path));
+  return CopyTree(place.files.get(), {place.path, status}, to_file);
 }
 
 }  // namespace tusk::yarnlite

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
+#include <sstream>
 #include <utility>
 
 #include "common/base/installation.h"
@@ -65,6 +66,28 @@ StatusOr<std::vector<std::string>> Directories(const Configuration& conf, const 
   return paths;
 }
 
+// Returns the installation that the first `java` on the PATH belongs to.
+std::optional<std::string> FindJavaHome() {
+  const char* const path = ::getenv("PATH");
+  std::istringstream folders(path == nullptr ? "" : path);
+  for (std::string folder; std::getline(folders, folder, ':');) {
+    std::error_code error;
+    const fs::path java = fs::canonical(folder + "/java", error);
+    if (java.string().ends_with("/bin/java")) return java.parent_path().parent_path();
+  }
+  return std::nullopt;
+}
+
+// Java's containers count on variables that Hadoop's start scripts set, so those have defaults.
+std::optional<std::string> ValueForContainers(const std::string& name) {
+  if (const char* value = ::getenv(name.c_str())) return value;
+  if (name == "JAVA_HOME") return FindJavaHome();
+  for (const std::string part : {"COMMON", "HDFS", "YARN", "MAPRED"}) {
+    if (name == "HADOOP_" + part + "_HOME") return ValueForContainers("HADOOP_HOME");
+  }
+  return std::nullopt;
+}
+
 // What containers get of the NodeManager's own environment.
 StatusOr<std::vector<std::pair<std::string, std::string>>> Inherited(const Configuration& conf) {
   ASSIGN_OR_RETURN(std::vector<std::string> names, conf.Get(keys::kEnvWhitelist));
@@ -74,7 +97,7 @@ StatusOr<std::vector<std::pair<std::string, std::string>>> Inherited(const Confi
   }
   std::vector<std::pair<std::string, std::string>> inherited;
   for (const std::string& name : names) {
-    if (const char* value = ::getenv(name.c_str())) inherited.emplace_back(name, value);
+    if (const auto value = ValueForContainers(name)) inherited.emplace_back(name, *value);
   }
   return inherited;
 }
@@ -188,7 +211,7 @@ struct NodeManagerServer::Parts {
         localizer(options.core.local_dirs, options.cache_target_bytes, Clock::Real(), &source,
                   options.core.max_disk_utilization, options.core.job_user),
         files(Clock::Real(), options.core.id.host),
-        core(options.core, Clock::Real(), &workers, &preparers, &localizer, &files),
+        core(options.core, Clock::Real(), &workers, &preparers, &localizer, &files, &shuffle),
         link({.target = options.resource_manager.ToString(),
               .local_address = IsAddress(options.core.id.host) ? options.core.id.host : "",
               .caller = "nodemanager " + options.core.id.ToString()},
@@ -202,6 +225,7 @@ struct NodeManagerServer::Parts {
   DfsResourceSource source;
   Localizer localizer;
   LocalFileService files;
+  ShuffleHandler shuffle;
   NodeManager core;
   std::unique_ptr<ContainerRunner> runner;
   MetricsRegistry registry;
@@ -268,6 +292,7 @@ StatusOr<std::unique_ptr<NodeManagerServer>> NodeManagerServer::Start(
   parts.file_server = std::make_unique<HttpServer>(
       HttpServerOptions{.bind = options.file_service_address, .threads = 8});
   parts.files.AddTo(parts.file_server.get());
+  parts.shuffle.AddTo(parts.file_server.get());
   RETURN_IF_ERROR(parts.file_server->Start());
 
   parts.tick = parts.timer.Every(kTick, [core] { core->Tick(); });
