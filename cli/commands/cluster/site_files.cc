@@ -83,9 +83,13 @@ Keys LayoutKeys(const ClusterOptions& options) {
       {"yarn.resourcemanager.scheduler.address", Address(options, Service::kSchedulerRpc)},
       {"yarn.resourcemanager.admin.address", Address(options, Service::kResourceManagerAdmin)},
       {"yarn.resourcemanager.webapp.address", Address(options, Service::kResourceManagerHttp)},
+      // Java's masters would put the machine's name for a loopback address, and refuse the proxy.
+      {"yarn.web-proxy.address", "${yarn.resourcemanager.webapp.address}"},
       {"tusk.resourcemanager.link.address", Address(options, Service::kResourceManagerLink)},
       {"yarn.nodemanager.resource.memory-mb", std::to_string(memory_mb)},
       {"yarn.nodemanager.resource.cpu-vcores", std::to_string(vcores)},
+      // Without this, Java's MapReduce runs a job inside the process that submits it.
+      {"mapreduce.framework.name", "yarn"},
       {"mapreduce.jobhistory.webapp.address", Address(options, Service::kHistoryHttp)},
   };
   const std::string first = options.ha ? NameNodeSuffix("nn1") : "";

@@ -50,9 +50,13 @@ void AddJobCommands(CommandTable* table) {
   table->Add({"mapred streaming", "runs any programs as mapper and reducer", &RunMapredStreaming,
               /*generic_options=*/false});
   for (const char* name : {"jar", "yarn jar"}) {
-    table->Add({name, "runs Hadoop's streaming jar, that is mapred streaming", &RunJar,
+    table->Add({name, "runs a Java program, or Hadoop's streaming jar as mapred streaming", &RunJar,
                 /*generic_options=*/false});
   }
+  table->Add({"distcp", "copies folders with Hadoop's DistCp, in Java", &RunDistCp,
+              /*generic_options=*/false});
+  table->Add({"classpath", "prints the class path of Java programs", &RunClassPath,
+              /*generic_options=*/false});
 }
 
 int RunJobRun(Invocation& invocation) {

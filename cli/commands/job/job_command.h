@@ -13,5 +13,7 @@ int RunJobRun(Invocation& invocation);
 int RunMapredJob(Invocation& invocation);
 int RunMapredStreaming(Invocation& invocation);
 int RunJar(Invocation& invocation);
+int RunDistCp(Invocation& invocation);
+int RunClassPath(Invocation& invocation);
 
 }  // namespace tusk::cli
