@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Fetches what the compatibility tests drive: Hadoop's Java client, its NameNode and DataNode (Maven),
+# Fetches what the compatibility tests drive: Hadoop's Java client, its NameNode, DataNode and MapReduce (Maven),
 # hdfs-native and PySpark (PyPI), and builds the judge of histories (Go). Nothing of them enters the tree. Idempotent; says what it does.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
@@ -30,6 +30,7 @@ fetch_jars() {  # WHAT POM FOLDER: the jars a POM asks for, and all they need
 }
 fetch_jars "Hadoop's Java client" "$here/pom.xml" hadoop
 fetch_jars "Hadoop's NameNode and DataNode" "$here/server/pom.xml" server
+fetch_jars "Hadoop's MapReduce, its examples and tools" "$here/mapreduce/pom.xml" mapreduce
 if ! cmp -s "$here/requirements.txt" "$cache/venv/requirements.txt"; then
   echo "fetching hdfs-native and PySpark"
   [ -x "$cache/venv/bin/python" ] || python3 -m venv "$cache/venv"

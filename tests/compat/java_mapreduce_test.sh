@@ -1,0 +1,108 @@
+#!/usr/bin/env bash
+# Hadoop's own MapReduce jars on our YARN, started as docs/spark.md says. The short variant counts words on hosts
+# of their own; TUSK_DEEP=1 runs all jobs there and on one machine.
+. "$(dirname "$0")/../lib/cluster.sh"
+. "$(dirname "$0")/stock.sh"
+. "$(dirname "$0")/engines.sh"
+command -v java >/dev/null && [ -e "$compat_cache/mapreduce/complete" ] ||
+  skip_unless_required "Hadoop's MapReduce is not installed (tests/compat/install.sh fetches it)"
+
+# Maven's jars, in the folders in which a release has them.
+export HADOOP_HOME=$scratch/hadoop HADOOP_CLIENT_OPTS="-Xmx256m $small_jvm"
+share=$HADOOP_HOME/share/hadoop
+mkdir -p "$share"/{common/lib,hdfs,yarn,mapreduce,tools/lib} "$HADOOP_HOME/etc/hadoop"
+sed s/=WARN/=INFO/ "$compat_log4j/log4j.properties" >"$HADOOP_HOME/etc/hadoop/log4j.properties"
+for jar in "$compat_cache"/mapreduce/*.jar; do
+  jar=${jar##*/}
+  case $jar in
+    hadoop-distcp-* | hadoop-streaming-*) folder=tools/lib ;;
+    hadoop-common-* | hadoop-hdfs-* | hadoop-yarn-* | hadoop-mapreduce-*) folder=$(cut -d - -f 2 <<<"$jar") ;;
+    *) folder=common/lib ;;
+  esac
+  ln -s "$installed/mapreduce/$jar" "$share/$folder"
+done
+examples=(hadoop jar "$share"/mapreduce/hadoop-mapreduce-examples-*.jar)
+streaming=(hadoop jar "$share"/tools/lib/hadoop-streaming-*.jar streamjob)
+
+site_file {yarn.app.mapreduce.am.command-opts,mapreduce.{map,reduce}.java.opts}="-Xmx256m $small_jvm" \
+  yarn.app.mapreduce.am.resource.mb=1024 mapreduce.task.io.sort.mb=8 mapreduce.{map,reduce}.speculative=false \
+  mapreduce.{map,reduce}.maxattempts=1 mapreduce.am.max-attempts=1 mapreduce.job.reduces=2 \
+  {yarn.app.mapreduce.am.scheduler.heartbeat.interval-ms,mapreduce.client.progressmonitor.pollinterval}=200 >"$scratch/small.xml"
+small=(-conf small.xml)
+
+mkdir "$scratch/text"
+seq 100000 | awk '{print "word" $1, "other" $1 % 13}' >"$scratch/text/a"
+seq 1000 | awk '{print "word" $1 % 97}' >"$scratch/text/b"
+cat "$scratch"/text/* | tr ' ' '\n' | LC_ALL=C sort | uniq -c | awk '{print $2 "\t" $1}' >"$scratch/counts"
+expect_counts() { user hdfs dfs -cat "$1/part-*" | LC_ALL=C sort | cmp - "$scratch/counts"; }
+
+word_count() {
+  step wordcount
+  user hdfs dfs -put text /text
+  # With an empty address for the history server, a slow client that misses the master's last five seconds still hears
+  # how its job ended. Hadoop passes over an empty value, but not over one that expands to nothing.
+  submit "${examples[@]}" wordcount "${small[@]}" -D 'mapreduce.jobhistory.address=${env.NO_HISTORY_SERVER:-}' \
+    -libjars "${streaming[2]}" /text /counts
+  expect_counts /counts
+  expect_contains "$(user yarn logs -applicationId "$(last_application)" -log_files syslog.shuffle)" "about to shuffle output of map"
+}
+
+terasort() {
+  step terasort
+  submit "${examples[@]}" teragen "${small[@]}" 100000 /unsorted
+  submit "${examples[@]}" terasort "${small[@]}" -D mapreduce.map.output.compress=true /unsorted /sorted
+  user hdfs dfs -cat '/unsorted/part-*' | basenc --base16 -w 200 | LC_ALL=C sort >"$scratch/sorted"
+  expect_equal "$(wc -l <"$scratch/sorted")" 100000
+  user hdfs dfs -cat '/sorted/part-*' | basenc --base16 -w 200 | cmp - "$scratch/sorted"
+}
+
+distcp() {
+  step distcp
+  user hdfs dfs -chmod 640 /text/a
+  submit hadoop distcp "${small[@]}" -m 1 -pbpt /text /copy
+  user hdfs dfs -cat '/copy/*' | cmp - <(cat "$scratch"/text/*)
+  expect_equal "$(user hdfs dfs -stat '%a %Y' /copy/a)" "$(user hdfs dfs -stat '%a %Y' /text/a)"
+}
+
+# The mapper comes in an archive that gives it no right to run, and looks for what else was shipped.
+stream() {  # ACCOUNT
+  step streaming
+  cat >"$scratch/map.sh" <<END
+#!/bin/sh -e
+[ "\$(id -un)" = $1 ]
+ls small.xml library.jar >&2
+tr ' ' '\n' | sed 's/.*/LongValueSum:&\t1/'
+END
+  user python3 -m zipfile -c tools.zip map.sh
+  user python3 -m zipfile -c library.jar text
+  submit "${streaming[@]}" "${small[@]}" -archives tools.zip#tools -files small.xml -libjars library.jar \
+    -mapper tools/map.sh -reducer aggregate -input /text -output /streamed
+  expect_counts /streamed
+}
+
+ask_after_the_end() {
+  step "Hadoop's history server"
+  eventually 60 workers_are_tidy
+  start node1 history env HADOOP_OPTS=--add-opens=java.base/java.lang=ALL-UNNAMED \
+    hadoop jar "$share"/mapreduce/hadoop-mapreduce-client-hs-*.jar org.apache.hadoop.mapreduce.v2.hs.JobHistoryServer \
+    -D mapreduce.jobhistory.webapp.address=localhost:19889
+  eventually 120 grep 'listener on 10020: starting' "$scratch/node1/history.log"
+  submit java "${java_options[@]}" -cp "$(user hadoop classpath)" org.apache.hadoop.mapred.JobClient \
+    -status "$(last_application | sed s/application/job/)"
+  expect_contains "$(cat "$scratch/out")" "Reduce output records=$(wc -l <"$scratch/counts")"
+}
+
+miss_the_jars() {
+  step "workers without the jars"
+  expect_failure user "${examples[@]}" wordcount "${small[@]}" -D mapreduce.application.classpath=/none /text /none
+  expect_contains "$failure" "start the NodeManager with HADOOP_HOME set"
+}
+
+if deep; then
+  one_machine
+  word_count; terasort; distcp; stream "$(id -un)"; miss_the_jars
+fi
+own_hosts
+word_count
+if deep; then terasort; distcp; stream tusk-job; ask_after_the_end; fi
+step "done"
