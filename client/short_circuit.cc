@@ -11,6 +11,7 @@
 #include "common/base/bytes.h"
 #include "common/datatransfer/op_header.h"
 #include "common/datatransfer/packet_stream.h"
+#include "common/io/process_disk.h"
 #include "common/net/fd_passing.h"
 
 namespace tusk::client {
@@ -45,7 +46,9 @@ class LocalBlockReader final : public BlockReader {
         name_(BlockName(range.block)),
         verify_(range.verify_checksums),
         offset_(range.offset),
-        left_(range.length) {}
+        left_(range.length) {
+    if (SlowDisk* disk = replica_->slow_disk()) disk->Seek();
+  }
 
   StatusOr<size_t> Read(char* to, size_t count) override {
     count = static_cast<size_t>(std::min<int64_t>(static_cast<int64_t>(count), left_));
@@ -100,20 +103,21 @@ class LocalBlockReader final : public BlockReader {
 }  // namespace
 
 LocalReplica::LocalReplica(const ExtendedBlock& block, Fd data, Fd meta,
-                           const DataChecksum& checksum)
+                           const DataChecksum& checksum, std::shared_ptr<SlowDisk> slow_disk)
     : name_(BlockName(block)),
       data_(std::move(data)),
       meta_(std::move(meta)),
-      checksum_(checksum) {}
+      checksum_(checksum),
+      slow_disk_(std::move(slow_disk)) {}
 
-StatusOr<std::shared_ptr<const LocalReplica>> LocalReplica::FromFiles(const ExtendedBlock& block,
-                                                                      Fd data, Fd meta) {
+StatusOr<std::shared_ptr<const LocalReplica>> LocalReplica::FromFiles(
+    const ExtendedBlock& block, Fd data, Fd meta, std::shared_ptr<SlowDisk> slow_disk) {
   char header[kMetaHeaderSize];
   ASSIGN_OR_RETURN(const size_t got,
                    ReadFully(meta.get(), 0, header, sizeof(header), BlockName(block)));
   ASSIGN_OR_RETURN(const DataChecksum checksum, DecodeMetaHeader(std::string_view(header, got)));
   return std::shared_ptr<const LocalReplica>(
-      new LocalReplica(block, std::move(data), std::move(meta), checksum));
+      new LocalReplica(block, std::move(data), std::move(meta), checksum, std::move(slow_disk)));
 }
 
 StatusOr<std::shared_ptr<const LocalReplica>> LocalReplica::Open(const std::string& socket_path,
@@ -157,12 +161,15 @@ StatusOr<std::shared_ptr<const LocalReplica>> LocalReplica::Open(const std::stri
     return UnavailableError(socket_path + " passed " + std::to_string(fds.size()) +
                             " descriptors instead of 2");
   }
-  return FromFiles(block, std::move(fds[0]), std::move(fds[1]));
+  const auto disk = SlowDisk::Find(socket_path);
+  return FromFiles(block, std::move(fds[0]), std::move(fds[1]),
+                   disk != nullptr ? disk : ProcessDisk::Get());
 }
 
 StatusOr<size_t> LocalReplica::ReadChunks(int64_t offset, char* to, size_t count,
                                           bool verify) const {
   ASSIGN_OR_RETURN(const size_t got, ReadFully(data_.get(), offset, to, count, name_));
+  if (slow_disk_ != nullptr) slow_disk_->Transfer(static_cast<int64_t>(got));
   if (!verify || got == 0 || checksum_.type == ChecksumType::kNull) return got;
   const int64_t first_chunk = offset / checksum_.bytes_per_checksum;
   std::string sums(static_cast<size_t>(checksum_.ChecksumBytesFor(static_cast<int64_t>(got))),

@@ -12,6 +12,7 @@
 
 #include "client/block_reader.h"
 #include "common/base/status.h"
+#include "common/io/slow_disk.h"
 #include "common/net/socket.h"
 
 namespace tusk::client {
@@ -24,22 +25,26 @@ class LocalReplica {
                                                             const ExtendedBlock& block,
                                                             const Token& token, Duration timeout);
   // Descriptors of a block file and its meta file.
-  static StatusOr<std::shared_ptr<const LocalReplica>> FromFiles(const ExtendedBlock& block,
-                                                                 Fd data, Fd meta);
+  static StatusOr<std::shared_ptr<const LocalReplica>> FromFiles(
+      const ExtendedBlock& block, Fd data, Fd meta, std::shared_ptr<SlowDisk> slow_disk = nullptr);
 
   // Fills `to` with `count` bytes from `offset` on, or fewer at the end of the file. With
   // verification both ends have to stand on chunk boundaries, but for the end of the file.
   StatusOr<size_t> ReadChunks(int64_t offset, char* to, size_t count, bool verify) const;
 
   const DataChecksum& checksum() const { return checksum_; }
+  // Readers pay this disk, since the DataNode does not see what they read. It is usually null.
+  SlowDisk* slow_disk() const { return slow_disk_.get(); }
 
  private:
-  LocalReplica(const ExtendedBlock& block, Fd data, Fd meta, const DataChecksum& checksum);
+  LocalReplica(const ExtendedBlock& block, Fd data, Fd meta, const DataChecksum& checksum,
+               std::shared_ptr<SlowDisk> slow_disk);
 
   const std::string name_;
   const Fd data_;
   const Fd meta_;
   const DataChecksum checksum_;
+  const std::shared_ptr<SlowDisk> slow_disk_;
 };
 
 // The path of the DataNode's socket: _HOST and _PORT in the configured one filled in.

@@ -2,6 +2,7 @@
 
 #include "common/config/configuration.h"
 #include "common/config/core_keys.h"
+#include "common/config/disk_keys.h"
 #include "common/config/hadoop_xml.h"
 #include "common/config/hdfs_keys.h"
 #include "common/config/mapred_keys.h"
@@ -10,7 +11,8 @@
 namespace tusk {
 
 std::span<const KeyTable> AllKeyTables() {
-  static constexpr KeyTable kTables[] = {{"core-default.xml", keys::kCoreKeys},
+  static constexpr auto kCore = keys::JoinKeys(keys::kCoreKeys, keys::kDiskKeys);
+  static constexpr KeyTable kTables[] = {{"core-default.xml", kCore},
                                          {"hdfs-default.xml", keys::kHdfsKeys},
                                          {"yarn-default.xml", keys::kYarnKeys},
                                          {"mapred-default.xml", keys::kMapredKeys}};

@@ -6,8 +6,11 @@
 #include "common/base/log.h"
 #include "common/concurrent/mutex.h"
 #include "common/config/configuration.h"
+#include "common/config/datanode_keys.h"
+#include "common/config/disk_keys.h"
 #include "common/daemon/daemon.h"
 #include "common/grpc/transport.h"
+#include "common/io/process_disk.h"
 #include "datanode/server/datanode_server.h"
 
 namespace tusk::datanode {
@@ -41,6 +44,9 @@ Status Run(const Configuration& conf, const std::vector<std::string>& words) {
   RETURN_IF_ERROR(RefuseWords(words));
   RETURN_IF_ERROR(BeginDaemon("datanode", conf));
   ASSIGN_OR_RETURN(const DatanodeOptions options, ReadDatanodeOptions(conf));
+  ASSIGN_OR_RETURN(const std::string disk, conf.Get(keys::kDisk));
+  ASSIGN_OR_RETURN(const std::string host, conf.Get(keys::kDataNodeHostName));
+  RETURN_IF_ERROR(ProcessDisk::Follow(disk, WorkerSocket(conf, host)));
   const GrpcLife grpc;
   FatalReason fatal;
   ASSIGN_OR_RETURN(

@@ -8,6 +8,7 @@
 
 #include "common/base/log.h"
 #include "common/fault/fault_point.h"
+#include "common/io/process_disk.h"
 
 namespace tusk::datanode {
 namespace {
@@ -53,6 +54,7 @@ Duration BlockReceiver::Patience() const {
 }
 
 Status BlockReceiver::Run() {
+  ProcessDisk::Seek();
   writer_due_ = mirror_heard_ = Clock::Real()->Now();
   writer_due_ += Patience();
   while (phase_ != Phase::kDone) {
@@ -143,6 +145,7 @@ Status BlockReceiver::Store(const Packet& packet) {
     }
     return status;
   }
+  ProcessDisk::Transfer(packet.header.data_length);
   context_->metrics->bytes_written->Increment(packet.header.data_length);
   return Status::Ok();
 }

@@ -8,6 +8,7 @@
 
 #include "common/base/bytes.h"
 #include "common/datatransfer/packet.h"
+#include "common/io/process_disk.h"
 #include "datanode/storage/meta_file.h"
 
 namespace tusk::datanode {
@@ -56,9 +57,11 @@ Status BlockSender::Send(PeerConnection* to) {
   if (reader_->data->fd() >= 0 && end_ - start_ > kLoadBytes) {
     ::posix_fadvise(reader_->data->fd(), start_, end_ - start_, POSIX_FADV_SEQUENTIAL);
   }
+  ProcessDisk::Seek();
   for (int64_t at = start_; at < end_; at += load) {
     const int64_t size = std::min(load, end_ - at);
     RETURN_IF_ERROR(Load(at, size));
+    ProcessDisk::Transfer(size);
     RETURN_IF_ERROR(SendLoaded(to, at, size));
   }
   char prefix[kMaxPacketPrefixSize];

@@ -1,5 +1,6 @@
 #include "mapreduce/python/task_service.h"
 
+#include "common/io/process_disk.h"
 #include "mapreduce/python/settings.h"
 
 namespace tusk::mapreduce::python {
@@ -27,7 +28,7 @@ StatusOr<Fields> TaskService::Answer(const std::string& verb, Message& request) 
       {"cache", &TaskService::Cache}, {"emit", &TaskService::Emit},
       {"create", &TaskService::Create}, {"write", &TaskService::Write},
       {"result", &TaskService::AddResult}, {"scratch", &TaskService::Scratch},
-      {"gather", &TaskService::Gather}};
+      {"gather", &TaskService::Gather}, {"disk", &TaskService::PayDisk}};
   const auto handler = handlers.find(verb);
   if (handler == handlers.end()) return Unknown("request");
   StatusOr<Fields> answer = (this->*handler->second)(request);
@@ -153,7 +154,13 @@ StatusOr<Fields> TaskService::AddResult(Message& request) {
 
 StatusOr<Fields> TaskService::Scratch(Message& /*request*/) {
   ASSIGN_OR_RETURN(std::string directory, task_->ScratchDirectory());
-  return Fields{std::move(directory)};
+  return Fields{std::move(directory), ProcessDisk::Get() != nullptr ? "slow" : ""};
+}
+
+StatusOr<Fields> TaskService::PayDisk(Message& request) {
+  if (request.Int() != 0) ProcessDisk::Seek();
+  ProcessDisk::Transfer(request.Number());
+  return Fields();
 }
 
 StatusOr<Fields> TaskService::Gather(Message& request) {

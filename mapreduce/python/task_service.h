@@ -39,6 +39,7 @@ class TaskService {
   StatusOr<Fields> Write(Message& request);
   StatusOr<Fields> AddResult(Message& request);
   StatusOr<Fields> Scratch(Message& request);
+  StatusOr<Fields> PayDisk(Message& request);
   StatusOr<Fields> Gather(Message& request);
 
   // Reads a node and a partition off the request.

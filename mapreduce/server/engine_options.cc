@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "common/config/disk_keys.h"
 #include "common/config/mapred_keys.h"
+#include "common/io/slow_disk.h"
 #include "mapreduce/python/settings.h"
 
 namespace tusk::mapreduce {
@@ -23,6 +25,11 @@ StatusOr<JobMode> ModeOf(const Configuration& configuration) {
 }  // namespace
 
 StatusOr<DriverOptions> DriverOptionsOf(const Configuration& configuration) {
+  // Only runners use the disk, but a mistake is better told once than by each of them.
+  ASSIGN_OR_RETURN(const std::string disk, configuration.Get(keys::kDisk));
+  if (const auto speed = DiskSpeed::Parse(disk); !speed.ok()) {
+    return speed.status().WithContext("tusk.disk");
+  }
   DriverOptions options;
   ASSIGN_OR_RETURN(options.mode, ModeOf(configuration));
   ASSIGN_OR_RETURN(const int64_t map_attempts, configuration.Get(keys::kMapMaxAttempts));

@@ -4,7 +4,9 @@
 
 #include <filesystem>
 
+#include "common/config/disk_keys.h"
 #include "common/config/mapred_keys.h"
+#include "common/io/process_disk.h"
 #include "mapreduce/engine/shuffle/partition_server.h"
 #include "mapreduce/server/engine_options.h"
 #include "yarnlite/api/machine.h"
@@ -27,6 +29,8 @@ Status LocalProcess::Start(const SessionFolder& session) {
   int64_t budget = PlannedBudget((memory_mb > 0 ? memory_mb : machine.memory_mb / 2) << 20, 0, 0);
   const int64_t child_memory = SetAsideForPython(session.configuration, slots, &budget);
   ledger_ = std::make_unique<RunnerLedger>(budget);
+  ASSIGN_OR_RETURN(const std::string disk, session.configuration.Get(keys::kDisk));
+  RETURN_IF_ERROR(ProcessDisk::Choose(disk, /*socket=*/""));
   RETURN_IF_ERROR(StartDriver(session, slots));
   RETURN_IF_ERROR(StartShuffle(session, slots));
   return StartRunner(session, slots, child_memory);

@@ -16,6 +16,8 @@
 #include "common/concurrent/notification.h"
 #include "common/concurrent/start_thread.h"
 #include "common/concurrent/thread_pool.h"
+#include "common/config/disk_keys.h"
+#include "common/io/process_disk.h"
 #include "mapreduce/client/container_launch.h"
 #include "mapreduce/engine/runner/task_runner.h"
 #include "mapreduce/engine/shuffle/partition_server.h"
@@ -155,6 +157,9 @@ RunnerHello RunnerProcess::Hello() const {
 
 Status RunnerProcess::Start() {
   RETURN_IF_ERROR(ReadSizes());
+  ASSIGN_OR_RETURN(const std::string disk, environment_.configuration.Get(keys::kDisk));
+  RETURN_IF_ERROR(
+      ProcessDisk::Choose(disk, WorkerSocket(environment_.configuration, environment_.host)));
   ASSIGN_OR_RETURN(modules_, RegisteredModules());
   ASSIGN_OR_RETURN(file_system_, FileSystem::Connect(environment_.configuration));
   ledger_ = std::make_unique<RunnerLedger>(budget_bytes_);

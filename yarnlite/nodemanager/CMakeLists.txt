@@ -8,7 +8,7 @@ tusk_library(
        localizer.cc logs.cc memory_watch.cc node_manager.cc shuffle_handler.cc unfit_program.cc
        zip_archive.cc
   DEPS yarnlite_wire yarnlite_api common_http common_metrics common_process common_security
-       common_concurrent re2lib ZLIB::ZLIB)
+       common_io common_concurrent re2lib ZLIB::ZLIB)
 tusk_test(
   yarnlite_nodemanager_test
   SRCS container_runner_test.cc launch_script_test.cc local_file_service_test.cc localizer_test.cc

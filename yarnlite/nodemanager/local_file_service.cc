@@ -7,6 +7,7 @@
 #include <charconv>
 #include <utility>
 
+#include "common/io/process_disk.h"
 #include "common/security/request_signature.h"
 #include "yarnlite/nodemanager/launch_script.h"
 
@@ -138,6 +139,8 @@ HttpResponse LocalFileService::Serve(const HttpRequest& request) {
                                               std::to_string(bytes.offset + bytes.length - 1) +
                                               "/" + std::to_string(info.st_size));
   }
+  response.generator = ProcessDisk::Pieces(fd, bytes.offset, bytes.length, owner);
+  if (response.generator != nullptr) return response;
   response.files.push_back({fd, bytes.offset, bytes.length, std::move(owner)});
   return response;
 }

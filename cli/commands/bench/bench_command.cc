@@ -38,8 +38,15 @@ StatusOr<ModesReport> CompareModes(const Invocation& invocation, const ModesOpti
   ModesReport report;
   report.cluster = runner->cluster().ToString();
   report.runs = options.runs;
-  ModesBench bench(&options, file_system.get(), runner.get(),
+  ASSIGN_OR_RETURN(const auto disks, ModesDisks::Open(invocation.conf, options.disk));
+  report.disk = disks->speed();
+  ModesBench bench(&options, file_system.get(), runner.get(), disks.get(),
                    [](const std::string& text) { std::fprintf(stderr, "%s\n", text.c_str()); });
+  if (report.disk.has_value()) {
+    if (!options.json) std::printf("%s\n", SlowDiskLine(*report.disk).c_str());
+    std::fflush(stdout);
+    RETURN_IF_ERROR(bench.WarmUp());
+  }
   for (const BenchProgram program : options.programs) {
     ASSIGN_OR_RETURN(ModesComparison comparison, bench.Compare(program));
     if (!options.json) {
@@ -67,7 +74,7 @@ int RunModes(Invocation& invocation) {
   if (options->json) {
     std::fputs(ModesJson(*report).c_str(), stdout);
   } else {
-    std::printf("%s\n", FootNote(options->runs).c_str());
+    std::printf("%s\n", FootNote(*report).c_str());
   }
   if (!options->report.empty()) {
     const Status written = WriteLocalFile(options->report, RenderHtml(ModesHtml(*report)));

@@ -24,6 +24,16 @@ struct ModeFigures {
     double seconds = 0;
   };
 
+  // What the workers' slow disks did during the run, all of them together.
+  struct SlowDisks {
+    int count = 0;  // It is 0 when disks have their real speed.
+    int64_t bytes = 0;
+    int64_t seeks = 0;
+    double seconds = 0;           // This was measured,
+    double expected_seconds = 0;  // and this is what rate and seek time give.
+    double busiest_seconds = 0;
+  };
+
   std::string program;  // "lr-rdd"
   std::string mode;     // "disk", "memory"
   double wall_seconds = 0;
@@ -46,6 +56,7 @@ struct ModeFigures {
   int64_t input_tasks = 0;       // tasks that read an input,
   int64_t descriptor_tasks = 0;  // those of them that read it through passed descriptors alone
   int64_t memory_peak = 0;       // of the largest runner
+  SlowDisks disks;
 
   std::string Way() const { return program + ", " + mode; }
   double FirstIteration() const { return iterations.empty() ? 0 : iterations.front(); }

@@ -37,6 +37,7 @@ class Pair {
     CacheOnDisk();
     CacheTooSmall();
     Shuffle();
+    SlowDisks();
     Processor();
     return std::move(sentences_);
   }
@@ -158,12 +159,32 @@ class Pair {
         more.Way() + " put " + BytesText(more.spilled) + " of the shuffle on local disks, " +
         Percent(more.spilled, more.dfs_read) + " of what it read from the DFS; " + less.Way() +
         " " + BytesText(less.spilled) + ".";
+    if (more.disks.count > 0) return Say(sentence);  // What that cost is measured: SlowDisks.
     if (more.spilled * 20 < more.dfs_read) {
       sentence += " So little cannot make much of a difference.";
     } else if (!slow_spilled || !differ()) {
       sentence += " That cost no time here: files just written are still in the machine's memory.";
     }
     Say(sentence);
+  }
+
+  void SlowDisks() {
+    if (slow_.disks.count == 0) return;
+    for (const ModeFigures* run : {&slow_, &fast_}) {
+      const ModeFigures::SlowDisks& disks = run->disks;
+      Say(run->Way() + " spent " + SecondsText(disks.seconds) +
+          " on the disks; rate and seek time give " + SecondsText(disks.expected_seconds) +
+          " for its " + BytesText(disks.bytes) + " and " + CountText(disks.seeks) + " seeks.");
+    }
+    const double slow = slow_.disks.busiest_seconds;
+    const double fast = fast_.disks.busiest_seconds;
+    std::string sentence = "The busiest disk worked " + Against(slow, fast);
+    if (differ()) {
+      const double lost = slow_.wall_seconds - fast_.wall_seconds;
+      sentence += slow - fast > lost / 2 ? ": enough to explain most of the difference"
+                                         : ": most of the difference lies elsewhere";
+    }
+    Say(sentence + ".");
   }
 
   void Processor() {

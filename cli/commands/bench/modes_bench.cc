@@ -24,10 +24,11 @@ ModeFigures Median(std::vector<ModeFigures> runs) {
 }  // namespace
 
 ModesBench::ModesBench(const ModesOptions* options, FileSystem* file_system, ProgramRunner* runner,
-                       std::function<void(const std::string&)> say)
+                       const ModesDisks* disks, std::function<void(const std::string&)> say)
     : options_(options),
       file_system_(file_system),
       runner_(runner),
+      disks_(disks),
       say_(std::move(say)),
       directory_(file_system->HomeDirectory() + "/tusk-bench/run-" +
                  std::to_string(Clock::Real()->WallMillis())),
@@ -118,11 +119,12 @@ StatusOr<ModesComparison> ModesBench::RunPlan(const Plan& plan) {
       const std::string output = directory_ + "/" + way.program + "-" + std::to_string(++outputs_);
       std::vector<std::string> args = {plan.input.path, output};
       args.insert(args.end(), plan.more_args.begin(), plan.more_args.end());
-      ASSIGN_OR_RETURN(
-          ModeFigures ran,
-          runner_->Run(way.program, args,
-                       {{"tusk.job.mode", way.mode},
-                        {"mapreduce.job.reduces", std::to_string(runner_->cluster().nodes)}}));
+      const auto job = [&] {
+        return runner_->Run(way.program, args,
+                            {{"tusk.job.mode", way.mode},
+                             {"mapreduce.job.reduces", std::to_string(runner_->cluster().nodes)}});
+      };
+      ASSIGN_OR_RETURN(ModeFigures ran, disks_->Measure(job));
       say_(ran.Way() + ": " + mapreduce::SecondsText(ran.wall_seconds));
       figures[w].push_back(std::move(ran));
       if (reference.empty()) {
@@ -140,6 +142,12 @@ StatusOr<ModesComparison> ModesBench::RunPlan(const Plan& plan) {
     comparison.reasons.insert(comparison.reasons.end(), sentences.begin(), sentences.end());
   }
   return comparison;
+}
+
+Status ModesBench::WarmUp() {
+  const std::string tasks = std::to_string(runner_->cluster().vcores);
+  return runner_->Run("teragen", {tasks, directory_ + "/warm-up"}, {{"mapreduce.job.maps", tasks}})
+      .status();
 }
 
 StatusOr<ModesComparison> ModesBench::Compare(BenchProgram program) {

@@ -15,6 +15,7 @@
 
 #include "cli/commands/bench/bench_inputs.h"
 #include "cli/commands/bench/compare_outputs.h"
+#include "cli/commands/bench/modes_disks.h"
 #include "cli/commands/bench/modes_options.h"
 #include "cli/commands/bench/modes_report.h"
 #include "cli/commands/bench/program_runner.h"
@@ -25,9 +26,11 @@ class ModesBench {
  public:
   // `say` shows progress. All outlive the bench.
   ModesBench(const ModesOptions* options, FileSystem* file_system, ProgramRunner* runner,
-             std::function<void(const std::string&)> say);
+             const ModesDisks* disks, std::function<void(const std::string&)> say);
   ~ModesBench();
 
+  // Runs a tiny job, so that the first measured one does not pay for bringing libtusk to the workers.
+  Status WarmUp();
   StatusOr<ModesComparison> Compare(BenchProgram program);
 
  private:
@@ -55,6 +58,7 @@ class ModesBench {
   const ModesOptions* const options_;
   FileSystem* const file_system_;
   ProgramRunner* const runner_;
+  const ModesDisks* const disks_;
   const std::function<void(const std::string&)> say_;
   const std::string directory_;  // of this run's outputs
   BenchInputs inputs_;

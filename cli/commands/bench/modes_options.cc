@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "common/config/configuration.h"
+#include "common/io/slow_disk.h"
 
 namespace tusk::cli {
 namespace {
@@ -44,6 +45,9 @@ Status TakeOption(const std::string& option, const std::string& value, ModesOpti
     ASSIGN_OR_RETURN(out->runs, ParseCount(option, value, 99));
   } else if (option == "--input") {
     out->input = value;
+  } else if (option == "--disk") {
+    RETURN_IF_ERROR(DiskSpeed::Parse(value).status());
+    out->disk = value;
   } else if (option == "--report") {
     out->report = value;
   } else {
@@ -57,6 +61,7 @@ Status TakeOption(const std::string& option, const std::string& value, ModesOpti
 const char* const kModesUsage =
     "usage: tusk bench modes [--program wordcount|sort|lr|all] [--size 64m] [--iterations 10]\n"
     "                        [--runs 1] [--input PATH] [--report FILE.html] [--json] [--keep]\n"
+    "                        [--disk hdd|RATE,SEEK]\n"
     "\n"
     "Runs programs in disk mode and in memory mode on the running cluster, checks that the "
     "results\n"
@@ -64,6 +69,7 @@ const char* const kModesUsage =
     "MapReduce jobs, and as an RDD program in both modes. Inputs of about --size are made once "
     "and\n"
     "kept below tusk-bench in your home directory; --input gives word count a text of your own.\n"
+    "--disk makes each worker's disk as slow as a hard disk meanwhile; hdd is 150MB/s,8ms.\n"
     "Exit code 1 when results disagree.\n";
 
 StatusOr<ModesOptions> ParseModesOptions(const std::vector<std::string>& args) {

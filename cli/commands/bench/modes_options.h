@@ -18,6 +18,7 @@ struct ModesOptions {
   int runs = 1;
   std::string input;   // word count's; empty: generated
   std::string report;  // local path of the HTML page; empty: none
+  std::string disk;    // for DiskSpeed::Parse; empty: as the cluster has them
   bool json = false;
   bool keep = false;  // the outputs stay in the DFS
   bool help = false;

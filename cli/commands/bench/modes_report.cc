@@ -23,6 +23,21 @@ std::string Locality(const ModeFigures& way) {
                                 static_cast<double>(way.input_tasks));
 }
 
+nlohmann::json Json(const ModeFigures::SlowDisks& disks) {
+  if (disks.count == 0) return nullptr;
+  return {{"count", disks.count},
+          {"bytes", disks.bytes},
+          {"seeks", disks.seeks},
+          {"seconds", disks.seconds},
+          {"expected_seconds", disks.expected_seconds},
+          {"busiest_seconds", disks.busiest_seconds}};
+}
+
+nlohmann::json Json(const std::optional<DiskSpeed>& speed) {
+  if (!speed.has_value()) return nullptr;
+  return {{"bytes_per_second", speed->bytes_per_second}, {"seek_seconds", ToSeconds(speed->seek)}};
+}
+
 nlohmann::json Json(const ModeFigures& way) {
   nlohmann::json phases = nlohmann::json::object();
   for (const ModeFigures::Phase& phase : way.phases) phases[phase.name] = phase.seconds;
@@ -46,6 +61,7 @@ nlohmann::json Json(const ModeFigures& way) {
           {"cache_misses", way.cache_misses},
           {"input_tasks", way.input_tasks},
           {"descriptor_only_tasks", way.descriptor_tasks},
+          {"disks", Json(way.disks)},
           {"runner_memory_peak_bytes", way.memory_peak}};
 }
 
@@ -94,6 +110,8 @@ mapreduce::ReportTable FiguresTable(const ModesComparison& comparison) {
   mapreduce::ReportTable table;
   table.header = {"way",     "wall",     "start-up", "first it.", "later it.",  "read",
                   "spilled", "shuffled", "written",  "by fd",     "memory peak"};
+  const bool slow = !comparison.ways.empty() && comparison.ways.front().disks.count > 0;
+  if (slow) table.header.push_back("on disks");
   for (const ModeFigures& way : comparison.ways) {
     table.rows.push_back({way.Way(), SecondsText(way.wall_seconds), SecondsText(way.StartSeconds()),
                           OrDash(!way.iterations.empty(), SecondsText(way.FirstIteration())),
@@ -101,6 +119,7 @@ mapreduce::ReportTable FiguresTable(const ModesComparison& comparison) {
                           BytesText(way.dfs_read), BytesText(way.spilled + way.cache_written),
                           BytesText(way.shuffled), BytesText(way.dfs_written), Locality(way),
                           OrDash(way.memory_peak > 0, BytesText(way.memory_peak))});
+    if (slow) table.rows.back().push_back(SecondsText(way.disks.seconds));
   }
   return table;
 }
@@ -133,6 +152,7 @@ std::string ModesJson(const ModesReport& report) {
   }
   const nlohmann::json all = {{"cluster", report.cluster},
                               {"runs", report.runs},
+                              {"disk", Json(report.disk)},
                               {"agree", report.AllAgree()},
                               {"programs", programs}};
   return all.dump(2) + "\n";
@@ -141,6 +161,7 @@ std::string ModesJson(const ModesReport& report) {
 mapreduce::HtmlReport ModesHtml(const ModesReport& report) {
   mapreduce::HtmlReport html;
   html.title = "Disk mode against memory mode";
+  if (report.disk.has_value()) html.title += ", on disks slowed to " + report.disk->ToString();
   html.subtitle = "tusk bench modes on " + report.cluster;
   for (const ModesComparison& comparison : report.programs) {
     mapreduce::ReportSection section;
@@ -157,19 +178,30 @@ mapreduce::HtmlReport ModesHtml(const ModesReport& report) {
     if (iterates) section.lines.push_back(IterationChart(comparison));
     html.sections.push_back(std::move(section));
   }
-  html.sections.push_back({"How to read this", {FootNote(report.runs)}, {}, {}, {}});
+  html.sections.push_back({"How to read this", {FootNote(report)}, {}, {}, {}});
   return html;
 }
 
-std::string FootNote(int runs) {
+std::string SlowDiskLine(const DiskSpeed& speed) {
+  return "Disks are slowed to " + speed.ToString() + ": one simulated hard disk for each worker.";
+}
+
+std::string FootNote(const ModesReport& report) {
+  const int runs = report.runs;
+  const char* const disks =
+      report.disk.has_value()
+          ? "No page cache hides the slow disks: every read and every replica is paid for, those "
+            "of the program's own files too. 'on disks' adds up all workers' disks, which work "
+            "side by side."
+          : "Inputs were written or read before, so they come from the machine's memory as far as "
+            "it reaches: on cold disks reading again would cost more (--disk hdd).";
   const std::string how_many = runs == 1
                                    ? "One run each"
                                    : "Each figure is of the median of " + std::to_string(runs) +
                                          " runs by wall time, the ways taken in turn";
-  return how_many +
-         "; wall time counts from the submission until the submitter knows the end. Inputs were "
-         "written or read before, so they come from the machine's memory as far as it reaches: on "
-         "cold disks reading again would cost more. 'by fd': share of the tasks with input that "
+  return how_many + "; wall time counts from the submission until the submitter knows the end. " +
+         disks +
+         " 'by fd': share of the tasks with input that "
          "read all of it through a descriptor passed by the DataNode on their own worker. "
          "'spilled' "
          "includes cached partitions on local disks. 'memory peak' is of the largest runner.";

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "cli/commands/bench/mode_figures.h"
+#include "common/io/slow_disk.h"
 #include "mapreduce/history/report_html.h"
 
 namespace tusk::cli {
@@ -24,6 +25,7 @@ struct ModesReport {
   std::string cluster;  // "3 nodes with 6 vcores"
   int runs = 1;
   std::vector<ModesComparison> programs;
+  std::optional<DiskSpeed> disk = std::nullopt;  // It is set when the disks were slowed.
 
   bool AllAgree() const;
 };
@@ -40,6 +42,9 @@ std::string ModesJson(const ModesReport& report);
 mapreduce::HtmlReport ModesHtml(const ModesReport& report);
 
 // What every reader of such figures must know.
-std::string FootNote(int runs);
+std::string FootNote(const ModesReport& report);
+
+// The first line of a report whose disks were slowed.
+std::string SlowDiskLine(const DiskSpeed& speed);
 
 }  // namespace tusk::cli

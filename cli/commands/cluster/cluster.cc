@@ -10,6 +10,7 @@
 
 #include "cli/commands/cluster/readiness.h"
 #include "cli/commands/cluster/site_files.h"
+#include "cli/commands/cluster/worker_disks.h"
 #include "common/base/random.h"
 #include "common/config/configuration.h"
 #include "common/config/namenode_keys.h"
@@ -261,6 +262,7 @@ Status LocalCluster::Start(const ClusterOptions& given) {
   options.sharing = options.workers;
   RETURN_IF_ERROR(CheckDir(options.dir));
   RETURN_IF_ERROR(CheckOverrides(options));
+  RETURN_IF_ERROR(DiskSpeedOf(options).status());
   Env* const env = Env::Posix();
   const ClusterPaths paths(options.dir);
   ASSIGN_OR_RETURN(const auto former, LoadOptions(options.dir));
@@ -270,6 +272,7 @@ Status LocalCluster::Start(const ClusterOptions& given) {
   RETURN_IF_ERROR(env->MakeDirs(paths.run));
   RETURN_IF_ERROR(env->MakeDirs(paths.logs));
   ASSIGN_OR_RETURN(const auto lock, env->Lock(paths.run + "/cluster.lock"));
+  int running_workers = 0;
   if (former.has_value()) {
     const Daemons daemons = MakeDaemons(*former);
     bool running = std::any_of(daemons.begin(), daemons.end(),
@@ -280,10 +283,12 @@ Status LocalCluster::Start(const ClusterOptions& given) {
       running = false;
     }
     if (running) options.sharing = former->sharing;
+    if (running) running_workers = former->workers;
   }
   Starter starter(options);
   RETURN_IF_ERROR(starter.Check());
   RETURN_IF_ERROR(WriteConfFolder(options));
+  RETURN_IF_ERROR(PrepareWorkerDisks(options, running_workers));
   RETURN_IF_ERROR(SaveOptions(options));
   return starter.Run();
 }

@@ -14,7 +14,9 @@
 
 #include "cli/commands/cluster/cluster.h"
 #include "cli/commands/cluster/site_files.h"
+#include "cli/commands/cluster/worker_disks.h"
 #include "common/config/configuration.h"
+#include "common/config/disk_keys.h"
 
 namespace tusk::cli {
 
@@ -22,7 +24,7 @@ namespace {
 
 constexpr const char* kUsage =
     "usage: tusk cluster start  --dir DIR [--workers N] [--racks R] [--base-port P]\n"
-    "                           [--ha] [-D key=value]... [--json]\n"
+    "                           [--ha] [--disk hdd|RATE,SEEK|real] [-D key=value]... [--json]\n"
     "       tusk cluster status --dir DIR [--json]\n"
     "       tusk cluster stop   --dir DIR\n"
     "\n"
@@ -33,6 +35,7 @@ constexpr const char* kUsage =
     "a cluster with one NameNode into such a one, for good. Without --base-port it takes Hadoop's "
     "default ports. DIR remembers the\n"
     "options; start on a running cluster starts again what has died.\n"
+    "--disk gives each worker a disk as slow as a hard disk (hdd is 150MB/s,8ms), for teaching.\n"
     "For Hadoop's own clients: export HADOOP_CONF_DIR=DIR/conf\n";
 
 struct Arguments {
@@ -77,6 +80,9 @@ Status TakeOption(const std::string& option, const std::string& value, Arguments
     ASSIGN_OR_RETURN(arguments->racks, ParseNumber(option, value, 1, kMaxWorkers));
   } else if (option == "--base-port") {
     ASSIGN_OR_RETURN(arguments->base_port, ParseNumber(option, value, 1024, kMaxBasePort));
+  } else if (option == "--disk") {
+    RETURN_IF_ERROR(DiskSpeed::Parse(value).status());
+    arguments->overrides.emplace_back(keys::kDisk.name, value);
   } else if (option == "-D") {
     return TakeOverride(value, arguments);
   } else {
@@ -140,6 +146,9 @@ nlohmann::ordered_json ToJson(const ClusterStatus& status) {
   json["racks"] = status.options.racks;
   json["running"] = status.all_running();
   json["default_fs"] = DefaultFs(status.options);
+  if (const auto speed = DiskSpeedOf(status.options); speed.ok() && speed->has_value()) {
+    json["disk"] = (*speed)->ToString();
+  }
   json["daemons"] = nlohmann::ordered_json::array();
   for (const DaemonStatus& daemon : status.daemons) {
     nlohmann::ordered_json entry;
@@ -186,6 +195,13 @@ std::string FormatUptime(double seconds) {
   return text;
 }
 
+void PrintSlowDisks(const ClusterOptions& options) {
+  const auto speed = DiskSpeedOf(options);
+  if (!speed.ok() || !speed->has_value()) return;
+  std::printf("Disks are slowed to %s, until a start with --disk real\n",
+              (*speed)->ToString().c_str());
+}
+
 void PrintTable(const ClusterStatus& status) {
   std::printf("%-26s %-14s %8s %10s %9s  %s\n", "DAEMON", "ADDRESS", "PID", "UPTIME", "MEMORY",
               "PAGE OR LOG");
@@ -221,6 +237,7 @@ int RunStatus(const Arguments& arguments) {
     std::printf("%s\n", ToJson(*status).dump(2).c_str());
   } else {
     PrintTable(*status);
+    PrintSlowDisks(status->options);
   }
   return status->all_running() ? kExitOk : kExitError;
 }
@@ -272,6 +289,7 @@ int RunStart(const Arguments& arguments) {
         "  after a stop and a start all share the machine's memory\n",
         late, kLateWorkerMemoryMb);
   }
+  PrintSlowDisks(*options);
   std::printf("Ready in %.2f s. Now: export HADOOP_CONF_DIR=%s/conf\n",
               ToSeconds(Clock::Real()->Now() - begin), options->dir.c_str());
   return kExitOk;

@@ -7,6 +7,7 @@
 
 #include "common/base/log.h"
 #include "common/io/checksum.h"
+#include "common/io/process_disk.h"
 
 namespace tusk::mapreduce {
 namespace {
@@ -21,6 +22,7 @@ struct FrameHeader {
 using File = std::unique_ptr<FILE, int (*)(FILE*)>;
 
 File OpenFile(const std::string& path, const char* mode) {
+  ProcessDisk::Seek();
   return {std::fopen(path.c_str(), mode), &std::fclose};
 }
 
@@ -43,6 +45,7 @@ class FileReader final : public CachedBlockReader {
         Crc32c(chunk) != header.crc) {
       return Damaged();
     }
+    ProcessDisk::Transfer(std::ssize(chunk));
     return std::optional<std::string>(std::move(chunk));
   }
 
@@ -65,6 +68,7 @@ Status WriteFrame(FILE* file, std::string_view chunk, int64_t* bytes) {
     return ResourceExhaustedError(std::string("cannot write a cached partition: ") +
                                   std::strerror(errno));
   }
+  ProcessDisk::Transfer(std::ssize(chunk));
   *bytes += static_cast<int64_t>(sizeof(header) + chunk.size());
   return Status::Ok();
 }

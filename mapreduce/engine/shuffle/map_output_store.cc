@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "common/base/log.h"
+#include "common/io/process_disk.h"
 
 namespace tusk::mapreduce {
 namespace {
@@ -17,6 +18,8 @@ namespace {
 Status WriteFile(const std::string& file, std::string_view bytes) {
   const int fd = ::open(file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0640);
   if (fd < 0) return ErrnoError("create " + file, errno);
+  ProcessDisk::Seek();
+  ProcessDisk::Transfer(std::ssize(bytes));
   Status status;
   while (!bytes.empty() && status.ok()) {
     const ssize_t n = ::write(fd, bytes.data(), bytes.size());

@@ -7,6 +7,7 @@
 #include <charconv>
 #include <ctime>
 
+#include "common/io/process_disk.h"
 #include "common/security/request_signature.h"
 
 namespace tusk::mapreduce {
@@ -84,6 +85,8 @@ HttpResponse PartitionServer::Serve(const HttpRequest& request) const {
   const int fd = ::open(stored->file.c_str(), O_RDONLY | O_CLOEXEC);
   if (fd < 0) return HttpResponse::Error(ErrnoError("open " + stored->file, errno));
   std::shared_ptr<void> owner(nullptr, [fd](void*) { ::close(fd); });
+  response.generator = ProcessDisk::Pieces(fd, bytes.offset, bytes.length, owner);
+  if (response.generator != nullptr) return response;
   response.files.push_back({fd, bytes.offset, bytes.length, std::move(owner)});
   return response;
 }

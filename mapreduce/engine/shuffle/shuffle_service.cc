@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "common/base/log.h"
+#include "common/io/process_disk.h"
 #include "mapreduce/engine/shuffle/key_sampler.h"
 #include "mapreduce/engine/shuffle/merge_rounds.h"
 #include "mapreduce/engine/shuffle/shuffle_writer.h"
@@ -308,7 +309,9 @@ StatusOr<RunnerShuffleService::OpenedSegment> RunnerShuffleService::FetchSegment
   const std::string file = ScratchFile(attempt, "fetched");
   const int fd = ::open(file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0640);
   if (fd < 0) return ErrnoError("create " + file, errno);
+  ProcessDisk::Seek();
   const Status fetched = fetcher_->Fetch(segment, [fd, &file](std::string_view piece) -> Status {
+    ProcessDisk::Transfer(std::ssize(piece));
     while (!piece.empty()) {
       const ssize_t n = ::write(fd, piece.data(), piece.size());
       if (n < 0 && errno == EINTR) continue;

@@ -9,6 +9,7 @@
 
 #include "common/base/bytes.h"
 #include "common/io/checksum.h"
+#include "common/io/process_disk.h"
 
 namespace tusk::mapreduce {
 namespace {
@@ -35,6 +36,7 @@ T LoadLittleEndian(const char* from) {
 }
 
 Status WriteAll(int fd, std::string_view bytes, const std::string& path) {
+  ProcessDisk::Transfer(std::ssize(bytes));
   while (!bytes.empty()) {
     const ssize_t n = ::write(fd, bytes.data(), bytes.size());
     if (n < 0 && errno == EINTR) continue;
@@ -82,6 +84,7 @@ class FileBytes final : public SegmentBytes {
     } while (n < 0 && errno == EINTR);
     if (n < 0) return ErrnoError("read " + path_, errno);
     if (n == 0) return DataLossError(path_ + " ends before its segment does");
+    ProcessDisk::Transfer(n);
     offset_ += n;
     left_ -= n;
     return static_cast<size_t>(n);
@@ -244,6 +247,7 @@ StatusOr<std::unique_ptr<SpillFileWriter>> SpillFileWriter::Create(const std::st
                                                                    SpillCodec codec) {
   const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0640);
   if (fd < 0) return ErrnoError("create the spill file " + path, errno);
+  ProcessDisk::Seek();
   return std::unique_ptr<SpillFileWriter>(new SpillFileWriter(path, fd, partitions, codec));
 }
 
@@ -301,6 +305,7 @@ StatusOr<std::vector<SegmentIndex>> SpillFileWriter::Finish() {
   const std::string index_path = path_ + ".index";
   const int fd = ::open(index_path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0640);
   if (fd < 0) return ErrnoError("create " + index_path, errno);
+  ProcessDisk::Seek();
   const Status written = WriteAll(fd, index, index_path);
   ::close(fd);
   RETURN_IF_ERROR(written);
@@ -346,6 +351,7 @@ StatusOr<std::unique_ptr<SegmentBytes>> SegmentInFile(const std::string& path, i
                                                       int64_t length) {
   const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (fd < 0) return ErrnoError("open " + path, errno);
+  if (length > 0) ProcessDisk::Seek();
   return std::unique_ptr<SegmentBytes>(std::make_unique<FileBytes>(path, fd, offset, length));
 }
 

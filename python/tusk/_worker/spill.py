@@ -20,7 +20,8 @@ class SpillFile:
 
     def __init__(self) -> None:
         self._task = current_task()
-        path = os.path.join(self._task.ask("scratch")[0], b"python-%d" % id(self))
+        folder, self._slow = self._task.ask("scratch")
+        path = os.path.join(folder, b"python-%d" % id(self))
         self._file = open(path, "w+b")
         os.unlink(path)
 
@@ -29,10 +30,17 @@ class SpillFile:
         self._file.write(data)
         self._file.flush()
         self._task.spilled_bytes += len(data)
+        self.pay(size=len(data))
         return len(data), offset
 
     def read(self, place: tuple[int, int]) -> bytes:
+        self.pay(size=place[0])
         return os.pread(self._file.fileno(), *place)
+
+    def pay(self, seek: bool = False, size: int = 0) -> None:
+        """Waits for the worker's disk, if that is slow on purpose (tusk.disk)."""
+        if self._slow:
+            self._task.ask("disk", int(seek), size)
 
 
 class DiskList:
@@ -42,6 +50,7 @@ class DiskList:
         self._file = file
         self._places: list[tuple[int, int]] = []
         self._count = 0
+        file.pay(seek=True)
         for data in Batcher().batches(self._counted(records)):
             self._places.append(file.append(data))
 
@@ -50,6 +59,7 @@ class DiskList:
             yield record
 
     def __iter__(self) -> Iterator[Any]:
+        self._file.pay(seek=True)
         return unbatch(map(self._file.read, self._places))
 
     def __len__(self) -> int:

@@ -1,0 +1,107 @@
+#include "cli/commands/bench/modes_disks.h"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "common/concurrent/timer.h"
+#include "common/config/disk_keys.h"
+#include "mapreduce/client/job_client.h"
+
+namespace tusk::cli {
+namespace {
+
+using Disks = std::vector<std::shared_ptr<SlowDisk>>;
+
+constexpr Duration kLease = std::chrono::seconds(5);
+
+StatusOr<std::vector<std::string>> WorkerSockets(const Configuration& configuration) {
+  ASSIGN_OR_RETURN(const auto client, mapreduce::JobClient::Create(configuration));
+  ASSIGN_OR_RETURN(const auto nodes, client->yarn().Nodes({yarnlite::NodeState::kRunning}));
+  std::vector<std::string> sockets;
+  for (const auto& node : nodes) sockets.push_back(WorkerSocket(configuration, node.id.host));
+  return sockets;
+}
+
+bool IsOurs(const std::string& socket) {
+  struct stat info{};
+  return ::stat(socket.c_str(), &info) == 0 && info.st_uid == ::geteuid();
+}
+
+StatusOr<ModeFigures> MeasureOn(const Disks& disks, const ModesDisks::Run& run) {
+  std::vector<DiskUse> before;
+  for (const auto& disk : disks) before.push_back(disk->use());
+  ASSIGN_OR_RETURN(ModeFigures figures, run());
+  ModeFigures::SlowDisks& sum = figures.disks;
+  for (size_t i = 0; i < disks.size(); ++i) {
+    const DiskUse after = disks[i]->use();
+    const int64_t bytes = after.bytes - before[i].bytes;
+    const int64_t seeks = after.seeks - before[i].seeks;
+    const double seconds = ToSeconds(after.waited - before[i].waited);
+    ++sum.count;
+    sum.bytes += bytes;
+    sum.seeks += seeks;
+    sum.seconds += seconds;
+    sum.expected_seconds += ToSeconds(disks[i]->speed().TimeFor(bytes, seeks));
+    sum.busiest_seconds = std::max(sum.busiest_seconds, seconds);
+  }
+  return figures;
+}
+
+}  // namespace
+
+StatusOr<std::unique_ptr<ModesDisks>> ModesDisks::Open(const Configuration& configuration,
+                                                       const std::string& wanted) {
+  auto disks = std::make_unique<ModesDisks>();
+  ASSIGN_OR_RETURN(disks->sockets_, WorkerSockets(configuration));
+  for (const std::string& socket : disks->sockets_) {
+    const auto disk = SlowDisk::Find(socket);
+    if (disk != nullptr && !disk->leased()) disks->standing_.push_back(disk);
+  }
+  ASSIGN_OR_RETURN(const std::string configured, configuration.Get(keys::kDisk));
+  ASSIGN_OR_RETURN(disks->speed_, DiskSpeed::Parse(wanted.empty() ? configured : wanted));
+  if (disks->standing_.empty()) {
+    if (disks->speed_.has_value()) RETURN_IF_ERROR(disks->TakeCharge());
+  } else if (const DiskSpeed& has = disks->standing_.front()->speed(); disks->speed_ != has) {
+    return FailedPreconditionError("the cluster was started with other disks (" + has.ToString() +
+                                   "): leave --disk out, or start it anew with --disk real");
+  }
+  return disks;
+}
+
+Status ModesDisks::TakeCharge() {
+  if (sockets_.empty() || !std::ranges::all_of(sockets_, IsOurs)) {
+    return FailedPreconditionError(
+        "slow disks need a cluster of your own on this machine, with all its DataNodes running: "
+        "tusk cluster start --dir DIR");
+  }
+  auto lock = Env::Posix()->Lock(ParentDir(sockets_.front()) + "/disks.lock");
+  if (!lock.ok()) return lock.status().WithContext("one benchmark at a time can slow the disks");
+  lock_ = std::move(*lock);
+  return Status::Ok();
+}
+
+StatusOr<ModeFigures> ModesDisks::Measure(const Run& run) const {
+  if (lock_ == nullptr) return MeasureOn(standing_, run);
+  StatusOr<ModeFigures> figures = MeasureLeased(run);
+  for (const std::string& socket : sockets_) SlowDisk::Remove(socket);
+  return figures;
+}
+
+StatusOr<ModeFigures> ModesDisks::MeasureLeased(const Run& run) const {
+  Disks disks;
+  for (const std::string& socket : sockets_) {
+    ASSIGN_OR_RETURN(auto disk, SlowDisk::Create(socket, *speed_, kLease));
+    disks.push_back(std::move(disk));
+  }
+  const auto renew = [&disks] {
+    for (const auto& disk : disks) disk->Renew(kLease);
+  };
+  renew();  // Making many files takes a while.
+  RealTimer timer;
+  const TimerHandle renewal = timer.Every(kLease / 10, renew);
+  return MeasureOn(disks, run);
+}
+
+}  // namespace tusk::cli
