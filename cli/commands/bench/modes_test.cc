@@ -133,6 +133,21 @@ TEST(ReasonsTest, ASlowerMemoryModeIsSaidAsPlainly) {
   EXPECT_THAT(sentences, Contains(HasSubstr("That cost no time here")));
 }
 
+TEST(ReasonsTest, SlowDisksAreBlamedOnlyForWhatTheyTook) {
+  ModeFigures disk = Figures("sort", "disk", 0.1, 4, 2);
+  ModeFigures memory = Figures("sort", "memory", 0.1, 2, 1);
+  disk.spilled = 1 << 20;
+  disk.disks = {2, 900 << 20, 125, 7.1, 7, 4};
+  memory.disks = {2, 300 << 20, 50, 2.4, 2.4, 1.5};
+  const auto sentences = Reasons(disk, memory, 1);
+  EXPECT_THAT(sentences, Contains("sort, disk spent 7.10 s on the disks; rate and seek time give "
+                                  "7.00 s for its 900 MB and 125 seeks."));
+  EXPECT_THAT(sentences, Contains(HasSubstr("4.00 s against 1.50 s: enough to explain")));
+  EXPECT_THAT(sentences, Each(Not(HasSubstr("So little"))));
+  disk.disks.busiest_seconds = 2;
+  EXPECT_THAT(Reasons(disk, memory, 1), Contains(HasSubstr("lies elsewhere")));
+}
+
 TEST(ReasonsTest, IterationsNameReadingAgainAndTheCache) {
   ModeFigures chain = Figures("lr-mapreduce", "disk", 0.2, 9, 1);
   ModeFigures memory = Figures("lr-rdd", "memory", 0.2, 0, 1.4);

@@ -1,0 +1,68 @@
+#!/usr/bin/env bash
+# Slow disks: every byte that a job stores or reads again is paid for once, and only when asked.
+# TIMEOUT: 240 s
+. "$(dirname "$0")/../lib/cluster.sh"
+. "$(dirname "$0")/../lib/python.sh"
+
+disks() { find "$cluster/run" -name '*.disk' | wc -l; }
+# The bytes that all disks have moved: the sixth number of SlowDisk::State.
+moved() {
+  for disk in "$cluster"/run/*.disk; do od -An -td8 -j40 -N8 "$disk"; done | awk '{ sum += $1 } END { print sum }'
+}
+
+start_cluster --workers 2
+expect_equal "$(disks)" 0
+expect_failure tusk bench modes --disk 0m,8ms
+expect_contains "$failure" "'0m,8ms' is no disk"
+
+tusk bench modes --disk 500m,1ms --size 8m --iterations 2 --json >"$scratch/report.json"
+expect_equal "$(disks)" 0 "disks after the benchmark"
+python3 - "$scratch/report.json" <<'END'
+import json, sys
+
+for program in json.load(open(sys.argv[1]))["programs"]:
+    for way in program["ways"]:
+        counted = way["dfs_bytes_read"] + 2 * way["dfs_bytes_written"] + way["spilled_bytes"]
+        counted += way["cache_bytes_written_to_disk"] + way["cache_bytes_read_from_disk"]
+        counted += way["shuffled_bytes"] if way["mode"] == "disk" else 0
+        # The disks also carry the program's files and what readers read ahead.
+        assert way["disks"]["bytes"] >= counted > 0, way
+        assert way["disks"]["seeks"] > 0 and way["disks"]["seconds"] > 0, way
+END
+
+expect_failure tusk cluster start --dir "$cluster" --disk hdd
+expect_contains "$failure" "stop it first"
+tusk cluster stop --dir "$cluster"
+expect_contains "$(tusk cluster start --dir "$cluster" --disk hdd)" "Disks are slowed to 150 MB/s, 8 ms a seek"
+before=$(moved)
+head -c 1000000 /dev/zero | tusk dfs -put - /zeros
+expect_equal "$(($(moved) - before))" 2000000 "two replicas written"
+tusk dfs -cat /zeros >/dev/null
+tusk dfs -D dfs.client.local.interfaces=127.0.10.1 -cat /zeros >/dev/null
+expect_equal "$(($(moved) - before))" 4000000 "read from afar and through a descriptor"
+
+expect_contains "$(tusk bench modes --program wordcount --size 1m | sed -n 1p)" "Disks are slowed to 150 MB/s"
+expect_failure tusk bench modes --disk 10m,1ms
+expect_contains "$failure" "started with other disks"
+
+cat >"$scratch/spill.py" <<'END'
+import tusk
+
+def spill(_):
+    from tusk._worker.spill import DiskList, SpillFile
+    file = SpillFile()
+    return bool(file._slow), sum(map(len, DiskList(file, [bytes(1 << 20) for _ in range(40)]))) >> 20
+
+print(tusk.SparkContext().parallelize([0], 1).map(spill).collect())
+END
+before=$(moved)
+expect_contains "$(tusk submit --master yarn "$scratch/spill.py")" "(True, 40)"
+[ $(($(moved) - before)) -ge $((80 << 20)) ] || fail "Python's spill was not paid for"
+
+tusk cluster stop --dir "$cluster"
+tusk cluster start --dir "$cluster" --disk real >/dev/null
+expect_equal "$(disks)" 0 "disks after --disk real"
+expect_contains "$(tusk submit --master local "$scratch/spill.py")" "(False, 40)"
+expect_contains "$(tusk submit --master local --conf tusk.disk=hdd "$scratch/spill.py")" "(True, 40)"
+expect_failure tusk submit --master local --conf tusk.disk=tape "$scratch/spill.py"
+expect_contains "$failure" "tusk.disk: 'tape' is no disk"
