@@ -121,4 +121,9 @@
     <value>info</value>
     <description>Least severe line that is logged: trace, debug, info, warn, error.</description>
   </property>
+  <property>
+    <name>tusk.disk</name>
+    <value>real</value>
+    <description>Makes spills, cached partitions and replicas slow, for teaching: hdd, or a rate and a seek time such as 150MB/s,8ms. Set for one job, it slows that job's runners alone.</description>
+  </property>
 </configuration>

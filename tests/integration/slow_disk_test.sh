@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Slow disks: every byte that a job stores or reads again is paid for once, and only when asked.
+# Slow disks: every byte that a job stores or reads again is paid for, and only when asked.
 # TIMEOUT: 240 s
 . "$(dirname "$0")/../lib/cluster.sh"
 . "$(dirname "$0")/../lib/python.sh"
@@ -33,7 +33,9 @@ END
 expect_failure tusk cluster start --dir "$cluster" --disk hdd
 expect_contains "$failure" "stop it first"
 tusk cluster stop --dir "$cluster"
-expect_contains "$(tusk cluster start --dir "$cluster" --disk hdd)" "Disks are slowed to 150 MB/s, 8 ms a seek"
+
+start_cluster --workers 2 --disk hdd
+expect_contains "$(tusk cluster status --dir "$cluster")" "Disks are slowed to 150 MB/s, 8 ms a seek"
 before=$(moved)
 head -c 1000000 /dev/zero | tusk dfs -put - /zeros
 expect_equal "$(($(moved) - before))" 2000000 "two replicas written"
