@@ -11,6 +11,7 @@
 #include "mapreduce/api/key_table.h"
 #include "mapreduce/engine/plan/memory_ledger.h"
 #include "mapreduce/rdd/encoders.h"
+#include "mapreduce/rdd/number_table.h"
 
 namespace tusk::rdd {
 
@@ -56,6 +57,8 @@ struct MeasuredSum<Sum, true> {
 template <class Rule, class K, class V>
 struct CombiningEncoder final : Encoder<std::pair<K, V>, K> {
   using Entry = MeasuredSum<typename Rule::Sum>;
+  static constexpr bool kByNumber = FitsAWord<K> && sizeof(Entry) <= 56;
+  static constexpr size_t kFetchAhead = 24;
   static constexpr int64_t kGrowBytes = 1 << 20;
   static std::unique_ptr<Operator> Decode(Reader& in) { return MakeOperator<CombiningEncoder>(in); }
   explicit CombiningEncoder(Reader& in) { rule.DecodeFrom(in); }
@@ -64,14 +67,23 @@ struct CombiningEncoder final : Encoder<std::pair<K, V>, K> {
     RETURN_IF_ERROR(Guarded(
         Rule::kKind, rule.where(), this->partition_, [&] { return records; },
         [&] {
-          for (const auto& [key, value] : batch) Combine(key, value);
+          for (size_t i = 0; i < batch.size(); ++i) {
+            const auto& [key, value] = batch[i];
+            if constexpr (kByNumber) {
+              const size_t ahead = std::min(i + kFetchAhead, batch.size() - 1);
+              __builtin_prefetch(table.PlaceOf(batch[ahead].first));
+              Combine(table.FindOrAdd(key), value);
+            } else {
+              Combine(table.FindOrAdd(KeyBytes(key, &this->key_bytes)), value);
+            }
+          }
           return Status::Ok();
         }));
     return StayWithinShare();
   }
 
-  void Combine(const K& key, const V& value) {
-    const auto [entry, added] = table.FindOrAdd(KeyBytes(key, &this->key_bytes));
+  void Combine(std::pair<Entry*, bool> found, const V& value) {
+    const auto [entry, added] = found;
     if (added) {
       entry->sum = rule.Create(value);
     } else {
@@ -107,7 +119,7 @@ struct CombiningEncoder final : Encoder<std::pair<K, V>, K> {
 
   Rule rule;
   std::optional<mapreduce::MemoryShare> share;
-  mapreduce::KeyTable<Entry> table;
+  std::conditional_t<kByNumber, NumberTable<K, Entry>, mapreduce::KeyTable<Entry>> table;
   int64_t heap_bytes = 0;
   int64_t records = 0;
 };
@@ -121,7 +133,7 @@ struct MergingDecoder final : Decoder<std::pair<K, typename Rule::Sum>> {
 
   Status Add(std::string_view key, std::string_view value) override {
     if (++records > 1) {
-      if (key == current) return Merge(value);
+      if (SameKey(key, current)) return Merge(value);
       RETURN_IF_ERROR(this->Filled());
     }
     current.assign(key);

@@ -35,6 +35,11 @@ enum class Layout { kPair, kKey, kValue };
 
 TUSK_EXPORT Status BadRecordBytes();
 
+// Most numbers have eight bytes, and those are compared without a call.
+inline bool SameKey(std::string_view a, std::string_view b) {
+  return a.size() == 8 && b.size() == 8 ? std::memcmp(a.data(), b.data(), 8) == 0 : a == b;
+}
+
 // Returns the bytes of `value`, which lie in `value` itself or in `scratch`.
 template <class V>
 std::string_view ValueBytes(const V& value, std::string* scratch) {

@@ -92,7 +92,7 @@ struct Cursor {
     ASSIGN_OR_RETURN(more, source->Next(&key, &value));
     return Status::Ok();
   }
-  bool At(std::string_view wanted) const { return more && key == wanted; }
+  bool At(std::string_view wanted) const { return more && SameKey(key, wanted); }
 
   std::unique_ptr<mapreduce::ShuffleSource> source;
   bool more = false;

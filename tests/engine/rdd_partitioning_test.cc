@@ -100,6 +100,12 @@ TEST(RddPartitioningTest, SidesPartitionedAlikeJoinAndReduceWithoutAShuffle) {
   });
 }
 
+TEST(RddPartitioningTest, TheLeastAndTheGreatestNumberAreKeysLikeAnyOther) {
+  Trial t;
+  const Pairs pairs = {{INT64_MIN, "a"}, {INT64_MAX, "b"}, {0, "c"}, {INT64_MIN, "d"}};
+  EXPECT_TRUE(Same(t.Records(t.Source(pairs, 1).ReduceByKey(kConcatenate)), Concatenated(pairs)));
+}
+
 TEST(RddPartitioningTest, OnlyASideThatIsPartitionedOtherwiseIsShuffled) {
   Trial t;
   const auto left = PartitionBy(t.left, ByRemainder(3, 9000));
