@@ -81,14 +81,21 @@ StatusOr<OutputPlace> DfsOutputCommitter::Begin(const OutputSpec& output, JobNum
   }
   place.work_directory = WorkDirectory(place.target);
   const std::string record = RecordPath(kOpenOutput, driver_attempt_, job);
-  // Those who read the record know the default file system only.
-  if (!foreign) RETURN_IF_ERROR(file_system_->WriteFile(record, place.work_directory));
   {
     MutexLock lock(mu_);
-    open_[place.work_directory] = {place, record};
+    if (!open_.try_emplace(place.work_directory, Open{place, record}).second) {
+      return AlreadyExistsError(
+          InTheWay(place.target).message() +
+              ": another job of this program is writing it; give each its own",
+          Reason::kFileAlreadyExists);
+    }
   }
-  RETURN_IF_ERROR(fs->Mkdirs(place.work_directory + "/_temporary"));
-  return place;
+  // Those who read the record know the default file system only.
+  Status made = foreign ? Status::Ok() : file_system_->WriteFile(record, place.work_directory);
+  if (made.ok()) made = fs->Mkdirs(place.work_directory + "/_temporary");
+  if (made.ok()) return place;
+  Over(place);
+  return made;
 }
 
 Status DfsOutputCommitter::CommitJob(const OutputPlace& place, JobNumber job) {
@@ -127,7 +134,11 @@ std::string DfsOutputCommitter::Over(const OutputPlace& place) {
 
 Status DfsOutputCommitter::Remove(const std::string& directory) {
   ASSIGN_OR_RETURN(FileSystem* const fs, FileSystemOf(*file_system_, directory));
-  return fs->Delete(directory, true).status();
+  // A local folder is not deleted at once, so attempts that are still ending can get in the way.
+  for (int tries = fs->protocol() == nullptr ? 10 : 1;;) {
+    const Status deleted = fs->Delete(directory, true).status();
+    if (deleted.ok() || --tries == 0) return deleted;
+  }
 }
 
 void DfsOutputCommitter::AbortAll() {
@@ -140,8 +151,10 @@ void DfsOutputCommitter::AbortAll() {
 }
 
 void DfsOutputCommitter::AbortJob(const OutputPlace& place) {
+  // In this order: once the job is over, the next one may make a work directory of the same name.
+  const Status removed = Remove(place.work_directory);
   const std::string record = Over(place);
-  if (const Status removed = Remove(place.work_directory); !removed.ok()) {
+  if (!removed.ok()) {
     LOG_WARN("an unfinished output stays behind path={}: {}", place.work_directory, removed);
     return;
   }

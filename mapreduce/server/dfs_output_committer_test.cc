@@ -69,6 +69,24 @@ TEST_F(DfsOutputCommitterTest, ADirectoryPutInPlaceOfTheOutputIsNotTakenForIt) {
   EXPECT_FALSE(done);
 }
 
+TEST_F(DfsOutputCommitterTest, ASecondJobOfTheProgramCannotBeginAnOutputThatIsBeingWritten) {
+  DfsOutputCommitter committer = Attempt(1);
+  ASSERT_OK_AND_ASSIGN(const OutputPlace first, committer.Begin({Path("out")}, JobNumber(1)));
+  EXPECT_THAT(committer.Begin({Path("out/")}, JobNumber(2)), MessageContains("out already exists"));
+  EXPECT_TRUE(std::filesystem::exists(first.work_directory));
+  committer.AbortJob(first);
+  EXPECT_OK(committer.Begin({Path("out")}, JobNumber(3)));
+}
+
+TEST_F(DfsOutputCommitterTest, OfTwoProgramsWithOneOutputTheFirstToCommitWins) {
+  DfsOutputCommitter other(file_system_, "application_1_0002", 1, directory_.path());
+  ASSERT_OK_AND_ASSIGN(const OutputPlace place, other.Begin({Path("out")}, JobNumber(1)));
+  ASSERT_OK(Write(Attempt(1), "out", JobNumber(1)));
+  EXPECT_THAT(other.CommitJob(place, JobNumber(1)), MessageContains("out already exists"));
+  other.AbortJob(place);
+  EXPECT_EQ(std::filesystem::file_size(Path("out/part-0")), 2u);
+}
+
 TEST_F(DfsOutputCommitterTest, ALateCommitOfAnOlderAttemptLoses) {
   DfsOutputCommitter old = Attempt(1);
   ASSERT_OK_AND_ASSIGN(const OutputPlace place, old.Begin({Path("out")}, JobNumber(1)));
