@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
 #include "mapreduce/engine/shuffle/record.h"
 
@@ -53,7 +54,8 @@ class KeySorter {
   }
 
   void SortRun(KeyPlace* begin, KeyPlace* end, size_t depth) const {
-    if (comparison_.bytewise() && end - begin >= kFew && depth < kDeepest) {
+    if (!comparison_.bytewise()) return MergeSort(begin, end);
+    if (end - begin >= kFew && depth < kDeepest) {
       const size_t size = key_at_(begin->place).size();
       bool all_alike = true;
       bool all_longer = true;
@@ -75,6 +77,25 @@ class KeySorter {
       const int order = comparison_.Compare(key_at_(a.place), key_at_(b.place));
       return order != 0 ? order < 0 : a.place < b.place;
     });
+  }
+
+  // For an order that a user wrote. If it contradicts itself, std::sort and std::stable_sort run past
+  // the array's ends; merging cannot.
+  void MergeSort(KeyPlace* begin, KeyPlace* end) const {
+    std::vector<KeyPlace> copy(begin, end);
+    MergeInto(begin, copy.data(), copy.size());
+  }
+
+  // Both arrays hold the same records. Afterwards `to` is sorted.
+  void MergeInto(KeyPlace* to, KeyPlace* from, size_t size) const {
+    if (size < 2) return;
+    const size_t half = size / 2;
+    MergeInto(from, to, half);
+    MergeInto(from + half, to + half, size - half);
+    std::merge(from, from + half, from + half, from + size, to,
+               [this](const KeyPlace& a, const KeyPlace& b) {
+                 return comparison_.Compare(key_at_(a.place), key_at_(b.place)) < 0;
+               });
   }
 
   const KeyComparison comparison_;
