@@ -125,11 +125,11 @@ StatusOr<std::string> Compress(CompressionFormat format, std::string_view input,
 
 StatusOr<std::string> Decompress(CompressionFormat format, std::string_view input,
                                  size_t max_size) {
-  constexpr size_t kPiece = 4 << 10;  // small: a hostile input yields a thousand times as much
   ASSIGN_OR_RETURN(const auto decompressor, NewDecompressor(format));
   std::string out;
-  for (size_t at = 0; at < input.size(); at += kPiece) {
-    RETURN_IF_ERROR(decompressor->Feed(input.substr(at, kPiece), &out));
+  const size_t piece = decompressor->piece_bytes();
+  for (size_t at = 0; at < input.size(); at += piece) {
+    RETURN_IF_ERROR(decompressor->Feed(input.substr(at, piece), &out));
     if (out.size() > max_size) {
       return ResourceExhaustedError("decompressed data is larger than " + std::to_string(max_size) +
                                     " bytes");

@@ -31,8 +31,7 @@ std::string_view FormatExtension(CompressionFormat format);
 
 // Decompresses a stream piece by piece. Concatenated members (gzip, bzip2, zstd) are one stream.
 //
-// Threads: not thread-safe. Memory: feed pieces of some KB; a hostile one yields 1000 times as
-// much.
+// Threads: not thread-safe.
 class Decompressor {
  public:
   virtual ~Decompressor() = default;
@@ -41,6 +40,8 @@ class Decompressor {
   virtual Status Feed(std::string_view input, std::string* out) = 0;
   // After the last piece: kDataLoss when the stream ends in the middle.
   virtual Status Finish() = 0;
+  // How much to feed at a time, so that even a file of zeros yields less than 100 MB at once.
+  virtual size_t piece_bytes() const { return 16 << 10; }
 };
 
 // Compresses a stream piece by piece.

@@ -13,10 +13,11 @@ namespace {
 
 constexpr size_t kOutputStep = 128 << 10;
 
-// Room for a library to write to; the caller cuts off what it left free.
-char* Extend(std::string* out) {
-  out->resize(out->size() + kOutputStep);
-  return out->data() + out->size() - kOutputStep;
+// Returns where a library writes its next step. Room in the caller's string would have to be cleared
+// each time, which costs more than the work on a small piece.
+char* Room() {
+  thread_local std::string room(kOutputStep, '\0');
+  return room.data();
 }
 
 Status Damaged(const char* format) {
@@ -53,10 +54,10 @@ class ZlibCompressor final : public Compressor {
     stream_.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(input.data()));
     stream_.avail_in = static_cast<uInt>(input.size());
     do {
-      stream_.next_out = reinterpret_cast<Bytef*>(Extend(out));
+      stream_.next_out = reinterpret_cast<Bytef*>(Room());
       stream_.avail_out = kOutputStep;
       ::deflate(&stream_, flush);
-      out->resize(out->size() - stream_.avail_out);
+      out->append(Room(), kOutputStep - stream_.avail_out);
     } while (stream_.avail_out == 0);
   }
 
@@ -94,10 +95,10 @@ class ZlibDecompressor final : public Decompressor {
         if (::inflateReset(&stream_) != Z_OK) return Damaged(Name());
         between_members_ = false;
       }
-      stream_.next_out = reinterpret_cast<Bytef*>(Extend(out));
+      stream_.next_out = reinterpret_cast<Bytef*>(Room());
       stream_.avail_out = kOutputStep;
       const int result = ::inflate(&stream_, Z_NO_FLUSH);
-      out->resize(out->size() - stream_.avail_out);
+      out->append(Room(), kOutputStep - stream_.avail_out);
       if (result == Z_STREAM_END) {
         between_members_ = any_member_ = true;
       } else if (result != Z_OK && result != Z_BUF_ERROR) {
@@ -137,10 +138,10 @@ class Bzip2Compressor final : public Compressor {
 
  private:
   int Step(int action, std::string* out) {
-    stream_.next_out = Extend(out);
+    stream_.next_out = Room();
     stream_.avail_out = kOutputStep;
     const int result = ::BZ2_bzCompress(&stream_, action);
-    out->resize(out->size() - stream_.avail_out);
+    out->append(Room(), kOutputStep - stream_.avail_out);
     CHECK_GE(result, 0);
     return result;
   }
@@ -161,6 +162,7 @@ class Bzip2Decompressor final : public Decompressor {
     return Status::Ok();
   }
   Status Finish() override { return open_ ? CutShort("bzip2") : Status::Ok(); }
+  size_t piece_bytes() const override { return 32; }  // So few can stand for 45 MB.
 
  private:
   Status Run(std::string_view input, std::string* out) {
@@ -174,10 +176,10 @@ class Bzip2Decompressor final : public Decompressor {
         }
         open_ = true;
       }
-      stream_.next_out = Extend(out);
+      stream_.next_out = Room();
       stream_.avail_out = kOutputStep;
       const int result = ::BZ2_bzDecompress(&stream_);
-      out->resize(out->size() - stream_.avail_out);
+      out->append(Room(), kOutputStep - stream_.avail_out);
       if (result == BZ_STREAM_END) {
         ::BZ2_bzDecompressEnd(&stream_);
         open_ = false;
@@ -197,6 +199,7 @@ class ZstdCompressor final : public Compressor {
   explicit ZstdCompressor(int level) : stream_(::ZSTD_createCStream()) {
     ::ZSTD_CCtx_setParameter(stream_, ZSTD_c_compressionLevel,
                              level == 0 ? ZSTD_CLEVEL_DEFAULT : level);
+    ::ZSTD_CCtx_setParameter(stream_, ZSTD_c_checksumFlag, 1);
   }
   ~ZstdCompressor() override { ::ZSTD_freeCStream(stream_); }
 
@@ -210,9 +213,9 @@ class ZstdCompressor final : public Compressor {
     ZSTD_inBuffer in{input.data(), input.size(), 0};
     size_t left = 0;
     do {
-      ZSTD_outBuffer piece{Extend(out), kOutputStep, 0};
+      ZSTD_outBuffer piece{Room(), kOutputStep, 0};
       left = ::ZSTD_compressStream2(stream_, &piece, &in, directive);
-      out->resize(out->size() - (kOutputStep - piece.pos));
+      out->append(Room(), piece.pos);
       if (::ZSTD_isError(left)) return InternalError(::ZSTD_getErrorName(left));
     } while (directive == ZSTD_e_end ? left != 0 : in.pos < in.size);
     return Status::Ok();
@@ -230,9 +233,9 @@ class ZstdDecompressor final : public Decompressor {
     ZSTD_inBuffer in{input.data(), input.size(), 0};
     bool full = false;
     while (in.pos < in.size || full) {
-      ZSTD_outBuffer piece{Extend(out), kOutputStep, 0};
+      ZSTD_outBuffer piece{Room(), kOutputStep, 0};
       const size_t wanted = ::ZSTD_decompressStream(stream_, &piece, &in);
-      out->resize(out->size() - (kOutputStep - piece.pos));
+      out->append(Room(), piece.pos);
       if (::ZSTD_isError(wanted)) return Damaged("zstd");
       in_frame_ = wanted != 0;
       full = piece.pos == kOutputStep && in_frame_;
@@ -240,6 +243,7 @@ class ZstdDecompressor final : public Decompressor {
     return Status::Ok();
   }
   Status Finish() override { return in_frame_ ? CutShort("zstd") : Status::Ok(); }
+  size_t piece_bytes() const override { return 1 << 10; }
 
  private:
   ZSTD_DStream* const stream_;
