@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <thread>
 
+#include "cli/commands/dfs/sequence_text.h"
 #include "cli/commands/dfs/shell_command.h"
 #include "cli/commands/dfs/transfer.h"
 #include "common/base/hex.h"
@@ -57,16 +58,15 @@ CompressionFormat FormatOf(const PathItem& item, std::string_view head) {
 }
 
 Status PrintUnpacked(FileReader* file, CompressionFormat format, std::string_view head) {
-  constexpr size_t kPiece = 16 << 10;  // yields a thousand times as much at worst
   ASSIGN_OR_RETURN(const std::unique_ptr<Decompressor> unpacker, NewDecompressor(format));
   std::string out;
   const auto unpack = [&](std::string_view bytes) -> Status {
     while (!bytes.empty()) {
       out.clear();
-      const Status fed = unpacker->Feed(bytes.substr(0, kPiece), &out);
+      const Status fed = unpacker->Feed(bytes.substr(0, unpacker->piece_bytes()), &out);
       RETURN_IF_ERROR(WriteStdout(out));
       RETURN_IF_ERROR(fed);
-      bytes.remove_prefix(std::min(kPiece, bytes.size()));
+      bytes.remove_prefix(std::min(unpacker->piece_bytes(), bytes.size()));
     }
     return Status::Ok();
   };
@@ -88,8 +88,9 @@ Status PrintText(const PathItem& item, bool verify) {
     size += got;
   }
   head.resize(size);
-  if (head.starts_with("SEQ") || head.starts_with("Obj\x01")) {
-    return UnimplementedError("`" + item.text + "': sequence and Avro files are not supported yet");
+  if (head.starts_with("SEQ")) return PrintSequenceFile(file.get(), head);
+  if (head.starts_with("Obj\x01")) {
+    return UnimplementedError("`" + item.text + "': Avro files are not supported yet");
   }
   const CompressionFormat format = FormatOf(item, head);
   // An empty file is no stream of any format, and has no text either.
