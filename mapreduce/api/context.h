@@ -12,9 +12,12 @@
 
 #include "common/base/status.h"
 #include "mapreduce/api/job_options.h"
+#include "mapreduce/api/named_outputs.h"
 #include "mapreduce/engine/plan/task_context.h"
 
 namespace tusk {
+
+struct TextOutput;
 
 class TaskAttemptContext {
  public:
@@ -38,6 +41,29 @@ class TaskAttemptContext {
   // Number of this task among its stage's: Hadoop's mapreduce.task.partition.
   int partition() const { return task_->attempt().partition; }
 
+  // In a mapper: the path of the file that the current record comes from. Empty elsewhere.
+  std::string_view input_file() const {
+    return input_file_ == nullptr ? std::string_view() : *input_file_;
+  }
+
+  // Returns the local path of a file or folder that came by -files, -archives or
+  // Job::AddCacheFile. Tasks share it, so they must not change it. Fails the attempt if there is none.
+  TUSK_EXPORT std::string CacheFile(std::string_view name);
+
+  // Writes a pair to the file <name>-r-00000 of the job's output (Hadoop's MultipleOutputs). The
+  // name may hold folders. For reducers, and for the mappers of a job without reducers.
+  template <class Output = TextOutput, class K, class V>
+  void Write(std::string_view name, const K& key, const V& value) {
+    if (outputs_ == nullptr) {
+      Fail(
+          InvalidArgumentError("only a Mapper or a Reducer can call Context::Write: a Combiner may "
+                               "run any number of times"));
+    }
+    if (!status_.ok()) return;
+    Progress();
+    Fail(outputs_->Write<Output, mapreduce::Written<K>, mapreduce::Written<V>>(name, key, value));
+  }
+
   // Ends the attempt with this error, as soon as the function returns. The first one counts.
   void Fail(Status error) {
     if (status_.ok()) status_ = std::move(error);
@@ -51,11 +77,17 @@ class TaskAttemptContext {
   void Progress() { steps_.store(steps_.load(kRelaxed) + 1, kRelaxed); }
   const std::atomic<int64_t>& steps() const { return steps_; }
 
+  // For the phase that owns this context.
+  void set_input_file(const std::string* path) { input_file_ = path; }
+  void set_outputs(mapreduce::NamedOutputs* outputs) { outputs_ = outputs; }
+
  private:
   static constexpr std::memory_order kRelaxed = std::memory_order_relaxed;  // one thread writes
 
   mapreduce::TaskContext* const task_;
   const mapreduce::JobOptions* const options_;
+  const std::string* input_file_ = nullptr;
+  mapreduce::NamedOutputs* outputs_ = nullptr;
   Status status_;
   std::atomic<int64_t> steps_{0};
 };

@@ -5,6 +5,9 @@
 #include <cerrno>
 #include <charconv>
 
+#include "mapreduce/api/cache_files.h"
+#include "mapreduce/api/job_lineage.h"
+
 namespace tusk {
 namespace mapreduce {
 
@@ -12,47 +15,39 @@ uint64_t HashBytes(std::string_view bytes) {
   return XXH3_64bits(bytes.data(), bytes.size());
 }
 
-bool ShuffleGroups::Advance() {
-  auto more = source_->Next(&next_key_, &next_value_);
-  if (!more.ok()) status_ = more.status();
-  has_next_ = more.ok() && *more;
-  return has_next_;
-}
-
-bool ShuffleGroups::NextGroup() {
-  std::string_view skipped;
-  while (in_group_ && Next(&skipped)) {
-  }
-  if (!started_) {
-    started_ = true;
-    Advance();
-  }
-  if (!has_next_) return false;
-  key_.assign(next_key_);
-  in_group_ = true;
-  return true;
-}
-
-bool ShuffleGroups::Next(std::string_view* value) {
-  if (!in_group_) return false;
-  // The record behind has_next_ is the group's next one; it is given out, the one after it is read
-  // by the following call: views stay valid meanwhile.
-  if (!has_next_ && !Advance()) {
-    in_group_ = false;
-    return false;
-  }
-  if (next_key_ != key_) {
-    in_group_ = false;
-    return false;
-  }
-  *value = next_value_;
-  has_next_ = false;
-  ++records_;
-  if (context_ != nullptr) context_->Progress();
-  return true;
-}
-
 }  // namespace mapreduce
+
+namespace {
+
+constexpr int kMostReducers = 100'000;
+
+// A total order takes so many keys for each reducer from so many splits, within these bounds.
+constexpr size_t kSampleKeysPerReducer = 1000;
+constexpr size_t kMostSampleKeys = 500'000;
+constexpr size_t kSampleSplitsPerReducer = 2;
+constexpr size_t kFewestSampleSplits = 10;
+
+// The engine reads these when the program starts.
+constexpr std::string_view kKeysOfProgram[] = {
+    "mapreduce.task.timeout", "mapreduce.map.maxattempts", "mapreduce.reduce.maxattempts",
+    "mapreduce.map.speculative", "mapreduce.reduce.speculative"};
+
+}  // namespace
+
+void Job::Set(std::string key, std::string value) {
+  if (std::ranges::count(kKeysOfProgram, key) > 0 && engine_->Option(key) != value) {
+    engine_->Print("warning: " + key +
+                   " holds for a whole program, so Job::Set cannot change it: " +
+                   "use tusk job run -D " + key + "=" + value + "\n");
+  }
+  options_.Set(std::move(key), std::move(value));
+}
+
+void Job::AddInputOf(Splitter splitter, const mapreduce::OpDescriptor* map, std::string path) {
+  auto input = std::ranges::find(inputs_, map, &Source::map);
+  if (input == inputs_.end()) input = inputs_.insert(input, {splitter, map, {}});
+  input->paths.push_back(std::move(path));
+}
 
 std::optional<std::string> Job::Option(std::string_view key) const {
   auto value = options_.Get(key);
@@ -60,6 +55,7 @@ std::optional<std::string> Job::Option(std::string_view key) const {
 }
 
 StatusOr<int> Job::Reducers() const {
+  if (parts_.shuffle == nullptr) return 0;
   int count = reducers_;
   if (count < 0) {
     const std::string text = Option("mapreduce.job.reduces").value_or("1");
@@ -67,6 +63,11 @@ StatusOr<int> Job::Reducers() const {
     if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size() || count < 0) {
       return InvalidArgumentError("mapreduce.job.reduces=" + text + " is no number of reducers");
     }
+  }
+  if (count > kMostReducers) {
+    return InvalidArgumentError(std::to_string(count) + " reducers are too many: use at most " +
+                                std::to_string(kMostReducers) +
+                                " (SetReducers, mapreduce.job.reduces)");
   }
   if (count == 0 && parts_.map_output == nullptr) {
     return InvalidArgumentError(
@@ -76,53 +77,60 @@ StatusOr<int> Job::Reducers() const {
   return count;
 }
 
-StatusOr<mapreduce::LineageId> Job::AddNodes(const std::string& bound, int reducers) {
-  mapreduce::LineageNode map;
-  map.op = {parts_.map, bound};
-  map.name = "Map " + name_;
+StatusOr<std::vector<mapreduce::MapTask>> Job::MapTasks() const {
   const mapreduce::JobOptions settings =
       options_.Over([this](std::string_view key) { return engine_->Option(key); });
-  ASSIGN_OR_RETURN(map.inputs, parts_.splitter(*engine_->file_system(), settings, inputs_));
-  map.partitions = static_cast<int>(map.inputs.size());
-  ASSIGN_OR_RETURN(const mapreduce::LineageId map_node, engine_->AddNode(std::move(map)));
-  if (reducers == 0) return map_node;
+  std::vector<mapreduce::MapTask> tasks;
+  for (const Source& input : inputs_) {
+    if (*input.map->out != *parts_.map->out) {
+      return InvalidArgumentError("Type mismatch in key or value from map: the Mapper of " +
+                                  input.paths.front() +
+                                  " must emit the same types as the job's Mapper");
+    }
+    ASSIGN_OR_RETURN(auto splits, input.splitter(*engine_->file_system(), settings, input.paths));
+    for (auto& split : splits) tasks.push_back({input.map, std::move(split)});
+  }
+  return tasks;
+}
 
-  mapreduce::ShuffleDependency shuffle;
-  shuffle.id = engine_->NewShuffle();
-  shuffle.parent = map_node;
-  shuffle.partitions = reducers;
-  shuffle.order = mapreduce::ShuffleOrder::kByKey;
-  shuffle.writer = {parts_.shuffle, bound};
-  mapreduce::LineageNode reduce;
-  reduce.op = {parts_.reduce, bound};
-  reduce.name = "Reduce " + name_;
-  reduce.partitions = reducers;
-  reduce.parents.emplace_back(std::move(shuffle));
-  return engine_->AddNode(std::move(reduce));
+Status Job::SampleRanges(const std::vector<mapreduce::MapTask>& tasks, size_t ranges,
+                         mapreduce::JobOptions* options) const {
+  namespace option = mapreduce::total_order_option;
+  // An output that is in the way shall be reported before the work, not after it.
+  RETURN_IF_ERROR(engine_->OutputIsDone({output_}).status());
+  const size_t splits =
+      std::min(tasks.size(), std::max(kFewestSampleSplits, kSampleSplitsPerReducer * ranges));
+  std::vector<mapreduce::MapTask> chosen;
+  for (size_t i = 0; i < splits; ++i)
+    chosen.push_back(tasks[(2 * i + 1) * tasks.size() / (2 * splits)]);
+  const size_t keys = std::min(kMostSampleKeys, kSampleKeysPerReducer * ranges);
+  options->Set(option::kKeysPerSplit, std::to_string(keys / splits));
+  options->Set(option::kRanges, std::to_string(ranges));
+  mapreduce::JobLineage lineage(engine_.get(), name_ + " (sample)", *options);
+  RETURN_IF_ERROR(lineage.AddMaps(std::move(chosen)));
+  RETURN_IF_ERROR(lineage.AddReduce(parts_.sample, parts_.range_ends, 1));
+  ASSIGN_OR_RETURN(mapreduce::JobResult result, lineage.Run());
+  options->Set(option::kRangeEnds, std::move(result.results.at(0)));
+  return Status::Ok();
 }
 
 StatusOr<mapreduce::JobResult> Job::Run() {
   if (inputs_.empty()) return InvalidArgumentError("No input paths specified in job");
   if (output_.empty()) return InvalidArgumentError("Output directory not set.");
-  int reducers = 0;
-  if (parts_.shuffle != nullptr) {
-    ASSIGN_OR_RETURN(reducers, Reducers());
+  ASSIGN_OR_RETURN(const int reducers, Reducers());
+  ASSIGN_OR_RETURN(std::vector<mapreduce::MapTask> tasks, MapTasks());
+  mapreduce::JobOptions options = options_;
+  if (reducers == 0) options.Set(mapreduce::kMapOnly, "true");
+  RETURN_IF_ERROR(mapreduce::DescribeCacheFiles(*engine_->file_system(), cache_files_, &options));
+  if (parts_.sample != nullptr && reducers > 1 && !tasks.empty()) {
+    RETURN_IF_ERROR(SampleRanges(tasks, static_cast<size_t>(reducers), &options));
   }
-  const mapreduce::OpDescriptor* output = parts_.output;
-  if (reducers == 0) {
-    options_.Set("tusk.job.map-only", "true");
-    if (parts_.shuffle != nullptr) output = parts_.map_output;
-  }
-  Writer bound;
-  options_.Encode(&bound);
-  ASSIGN_OR_RETURN(const mapreduce::LineageId node, AddNodes(bound.str(), reducers));
-  const auto held = engine_->Hold(node);  // when the job is over nobody needs its shuffle any more
-  mapreduce::JobRequest request;
-  request.name = name_;
-  request.node = node;
-  request.sink = {output, bound.str()};
-  request.output = mapreduce::OutputSpec{output_};
-  return engine_->Run(request);
+  mapreduce::JobLineage lineage(engine_.get(), name_, options);
+  RETURN_IF_ERROR(lineage.AddMaps(std::move(tasks)));
+  if (reducers > 0) RETURN_IF_ERROR(lineage.AddReduce(parts_.shuffle, parts_.reduce, reducers));
+  const bool reducer_left_out = reducers == 0 && parts_.shuffle != nullptr;
+  return lineage.Run(reducer_left_out ? parts_.map_output : parts_.output,
+                     mapreduce::OutputSpec{output_});
 }
 
 Job Program::NewJobOf(std::string name, const Job::Parts& parts) {

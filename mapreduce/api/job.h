@@ -5,6 +5,8 @@
 //     using Mapper = Tokenizer;
 //     using Combiner = Sum;      // may be left out: none
 //     using Partitioner = ...;   // may be left out: HashPartitioner
+//     using SortComparator = ...;       // may be left out: see comparator.h
+//     using GroupingComparator = ...;   // likewise
 //     using Reducer = Sum;       // left out: the mappers' output is the job's
 //     using Output = tusk::TextOutput;
 //   };
@@ -29,8 +31,13 @@
 #include "mapreduce/api/job_checks.h"
 #include "mapreduce/api/phases.h"
 #include "mapreduce/api/program.h"
+#include "mapreduce/api/total_order.h"
 
 namespace tusk {
+
+namespace mapreduce {
+struct MapTask;
+}
 
 // A job's parts, as operators of the engine.
 struct mapreduce::JobParts {
@@ -44,18 +51,32 @@ struct mapreduce::JobParts {
   const OpDescriptor* output = nullptr;
   // Of the mappers' pairs, for 0 reducers; null: the Output cannot write them.
   const OpDescriptor* map_output = nullptr;
+  // Set if the job begins with a sample of its keys (total_order.h).
+  const OpDescriptor* sample = nullptr;
+  const OpDescriptor* range_ends = nullptr;
 };
 
 class TUSK_EXPORT Job {
  public:
   // A file, a folder (its files, not those whose names begin with _ or .), or a glob.
-  void AddInput(std::string path) { inputs_.push_back(std::move(path)); }
+  void AddInput(std::string path) { AddInputOf(parts_.splitter, parts_.map, std::move(path)); }
+  // An input with a format and a Mapper of its own, which emits the same types as the job's Mapper
+  // (Hadoop's MultipleInputs).
+  template <class Input, class M>
+  void AddInput(std::string path) {
+    AddInputOf(&Input::Splits, MapPhaseOf<Input, M>(), std::move(path));
+  }
+  // Makes a file or folder of the DFS, "PATH" or "PATH#NAME", known to Context::CacheFile.
+  void AddCacheFile(std::string path) { cache_files_.push_back(std::move(path)); }
   void SetOutput(std::string directory) { output_ = std::move(directory); }
+  const std::string& output() const { return output_; }
+  // Tasks that emit nothing shall leave no empty file (Hadoop's LazyOutputFormat).
+  void SetLazyOutput() { options_.Set(mapreduce::kLazyOutput, "true"); }
   // How many reducers, and so how many files; the default is mapreduce.job.reduces (1). 0: the
   // Reducer does not run, the mappers' output is the job's.
   void SetReducers(int count) { reducers_ = count; }
   // A setting of this job alone: Context::Option.
-  void Set(std::string key, std::string value) { options_.Set(std::move(key), std::move(value)); }
+  void Set(std::string key, std::string value);
 
   // Blocks until the job is done. kAlreadyExists when the output directory exists, the first
   // failure that used up a task's attempts otherwise.
@@ -65,9 +86,17 @@ class TUSK_EXPORT Job {
   // For streaming and other jobs whose parts are chosen at run time.
   using Parts = mapreduce::JobParts;
   using Splitter = Parts::Splitter;
+  void SetOptions(mapreduce::JobOptions options) { options_ = std::move(options); }
 
  private:
   friend class Program;
+  // The paths that one format and Mapper read.
+  struct Source {
+    Splitter splitter;
+    const mapreduce::OpDescriptor* map;
+    std::vector<std::string> paths;
+  };
+
   Job(std::shared_ptr<mapreduce::Engine> engine, std::string name, Parts parts)
       : engine_(std::move(engine)), name_(std::move(name)), parts_(parts) {}
 
@@ -75,6 +104,8 @@ class TUSK_EXPORT Job {
   static Parts PartsOf();
   template <class J>
   static Parts PartsOfComplete();
+  template <class Input, class M>
+  static const mapreduce::OpDescriptor* MapPhaseOf();
   template <class Part>
   static consteval void CheckSetup();
   template <class J>
@@ -83,14 +114,19 @@ class TUSK_EXPORT Job {
   static consteval bool CheckCombiner();
   // The job's own settings over those of the configuration that the formats ask for.
   std::optional<std::string> Option(std::string_view key) const;
+  void AddInputOf(Splitter splitter, const mapreduce::OpDescriptor* map, std::string path);
+  // Returns 0 for a map-only job.
   StatusOr<int> Reducers() const;
-  // `reducers` 0: map only.
-  StatusOr<mapreduce::LineageId> AddNodes(const std::string& bound, int reducers);
+  StatusOr<std::vector<mapreduce::MapTask>> MapTasks() const;
+  // Runs the sample of a total order, and adds the ranges that it gives to `options`.
+  Status SampleRanges(const std::vector<mapreduce::MapTask>& tasks, size_t ranges,
+                      mapreduce::JobOptions* options) const;
 
   const std::shared_ptr<mapreduce::Engine> engine_;
   const std::string name_;
   const Parts parts_;
-  std::vector<std::string> inputs_;
+  std::vector<Source> inputs_;
+  std::vector<std::string> cache_files_;
   std::string output_;
   int reducers_ = -1;
   mapreduce::JobOptions options_;
@@ -133,24 +169,34 @@ consteval void Job::CheckSetup() {
                 "setup and cleanup would never run: write Setup and Cleanup");
 }
 
+template <class Input, class M>
+const mapreduce::OpDescriptor* Job::MapPhaseOf() {
+  constexpr bool fits = std::is_same_v<typename Input::Key, typename M::InputKey> &&
+                        std::is_same_v<typename Input::Value, typename M::InputValue>;
+  static_assert(fits, "the Mapper's input types must be the Key and Value of the job's Input");
+  static_assert(mapreduce::HasMap<M>(), "the Mapper must have a public Map(key, value, context)");
+  CheckSetup<M>();
+  if constexpr (fits && mapreduce::HasMap<M>()) {
+    return mapreduce::DescriptorOf<mapreduce::MapPhase<Input, M>>();
+  }
+  return nullptr;
+}
+
 template <class J>
 Job::Parts Job::PartsOfComplete() {
   using Checks = mapreduce::JobChecks<J>;
   using M = typename J::Mapper;
   using K = typename M::OutputKey;
   using V = typename M::OutputValue;
-  static_assert(Checks::kInput,
-                "the Mapper's input types must be the Key and Value of the job's Input");
-  static_assert(Checks::kMap, "the Mapper must have a public Map(key, value, context)");
-  CheckSetup<M>();
   Parts parts;
   parts.splitter = &J::Input::Splits;
-  if constexpr (Checks::kInput && Checks::kMap) {
-    parts.map = mapreduce::DescriptorOf<mapreduce::MapPhase<typename J::Input, M>>();
-  }
+  parts.map = MapPhaseOf<typename J::Input, M>();
   if constexpr (requires { typename J::Reducer; }) {
     AddReducer<J>(&parts);
   } else {
+    static_assert(!Checks::kSorts,
+                  "a job without a Reducer sorts nothing: add one, or leave out its comparators "
+                  "and TotalOrderPartitioner");
     static_assert(Checks::template kOutput<K, V>,
                   "TextOutput writes the Mapper's output types: give each a Writable with "
                   "AppendText");
@@ -189,13 +235,23 @@ void Job::AddReducer(Parts* parts) {
   static_assert(Checks::template kOutput<OutK, OutV>,
                 "TextOutput writes the Reducer's output types: give each a Writable with "
                 "AppendText");
+  using Sort = typename mapreduce::SortOf<J>::Type;
+  using Grouping = typename mapreduce::GroupingOf<J>::Type;
+  constexpr bool ordered = Sort::kFits && Grouping::kFits;
+  static_assert(ordered,
+                "a comparator must have an int Compare(a, b) for the Mapper's output key, or order "
+                "it as std::less does");
   constexpr bool combiner_fits = CheckCombiner<J>();
-  if constexpr (Checks::kTravels && Checks::kPartitioner && combiner_fits) {
-    parts->shuffle =
-        mapreduce::DescriptorOf<mapreduce::ShuffleMapSink<K, V, typename Checks::P, C>>();
+  if constexpr (Checks::kTravels && Checks::kPartitioner && combiner_fits && ordered) {
+    parts->shuffle = mapreduce::DescriptorOf<
+        mapreduce::ShuffleMapSink<K, V, typename Checks::P, C, Sort, Grouping>>();
+    if constexpr (Checks::kTotalOrder) {
+      parts->sample = mapreduce::DescriptorOf<mapreduce::KeySampleSink<K, V, Sort>>();
+      parts->range_ends = mapreduce::DescriptorOf<mapreduce::RangeEndsPhase<Sort>>();
+    }
   }
-  if constexpr (Checks::template kArrives<R> && mapreduce::HasReduce<R>()) {
-    parts->reduce = mapreduce::DescriptorOf<mapreduce::ReducePhase<R>>();
+  if constexpr (Checks::template kArrives<R> && mapreduce::HasReduce<R>() && ordered) {
+    parts->reduce = mapreduce::DescriptorOf<mapreduce::ReducePhase<R, Sort, Grouping>>();
   }
   if constexpr (Checks::template kOutput<OutK, OutV>) {
     parts->output =

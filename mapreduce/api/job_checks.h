@@ -13,6 +13,7 @@
 #include "mapreduce/api/partitioner.h"
 #include "mapreduce/api/phases.h"
 #include "mapreduce/api/reducer.h"
+#include "mapreduce/api/total_order.h"
 #include "mapreduce/api/writable.h"
 
 namespace tusk {
@@ -41,6 +42,30 @@ template <class J>
   requires requires { typename J::Combiner; }
 struct CombinerOf<J> {
   using Type = typename J::Combiner;
+};
+
+// A comparator may take the key as the Mapper emits it or as the Reducer gets it.
+template <class J, class C, class K = typename J::Mapper::OutputKey>
+using OrderBy = TypedOrder<std::conditional_t<Compares<C, K>, K, typename J::Reducer::InputKey>, C>;
+template <class J>
+concept HasSortComparator = requires { typename J::SortComparator; };
+template <class J>
+struct SortOf {
+  using Type = NoOrder;
+};
+template <HasSortComparator J>
+struct SortOf<J> {
+  using Type = OrderBy<J, typename J::SortComparator>;
+};
+template <class J>
+concept HasGroupingComparator = requires { typename J::GroupingComparator; };
+template <class J>
+struct GroupingOf {
+  using Type = NoOrder;
+};
+template <HasGroupingComparator J>
+struct GroupingOf<J> {
+  using Type = OrderBy<J, typename J::GroupingComparator>;
 };
 
 // Derived from tusk::Mapper or tusk::Reducer, publicly.
@@ -107,9 +132,8 @@ struct JobChecks {
   using P = typename PartitionerOf<J>::Type;
   using C = typename CombinerOf<J>::Type;
 
-  static constexpr bool kInput = std::is_same_v<typename J::Input::Key, typename M::InputKey> &&
-                                 std::is_same_v<typename J::Input::Value, typename M::InputValue>;
-  static constexpr bool kMap = HasMap<M>();
+  static constexpr bool kTotalOrder = std::is_base_of_v<TotalOrderPartitioner, P>;
+  static constexpr bool kSorts = kTotalOrder || HasSortComparator<J> || HasGroupingComparator<J>;
   static constexpr bool kTravels = IsWritable<K> && IsWritable<V>;
   static constexpr bool kPartitioner =
       requires(P& partitioner, const K& key, std::string_view encoded, int partitions) {

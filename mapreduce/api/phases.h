@@ -20,6 +20,7 @@
 #include "mapreduce/api/mapper.h"
 #include "mapreduce/api/partitioner.h"
 #include "mapreduce/api/reducer.h"
+#include "mapreduce/api/shuffle_groups.h"
 #include "mapreduce/api/writable.h"
 #include "mapreduce/engine/plan/operator.h"
 #include "mapreduce/engine/plan/task_context.h"
@@ -27,6 +28,10 @@
 namespace tusk::mapreduce {
 
 inline constexpr int kRecordsPerCheck = 1024;
+
+// A Job sets these options for its OutputSink.
+inline constexpr const char* kMapOnly = "tusk.job.map-only";
+inline constexpr const char* kLazyOutput = "tusk.job.lazy-output";
 
 template <class K, class V>
 struct PairStage : Operator, PairSink<K, V> {};
@@ -108,6 +113,7 @@ class Watched {
 // Input has Key, Value and Reader; Reader has
 //   Status Open(TaskContext&, const JobOptions&, std::string_view split);
 //   StatusOr<bool> Next(Key*, Value*);  double progress() const;  void Close(TaskContext&);
+// and, for Context::input_file, may have const std::string& path() const, which returns a member.
 template <class Input, class M>
 struct MapPhase final : Operator {
   static constexpr const char* kKind = "MapPhase";
@@ -121,6 +127,11 @@ struct MapPhase final : Operator {
     typename M::Context context(&task, &options, out);
     typename Input::Reader reader;
     RETURN_IF_ERROR(reader.Open(task, options, inputs.split()));
+    if constexpr (requires { context.set_input_file(&reader.path()); }) {
+      context.set_input_file(&reader.path());
+    }
+    NamedOutputs outputs(&task, &options, /*of_mapper=*/true);
+    context.set_outputs(&outputs);
     const Watched watched(&task, context);
     M mapper;
     CallSetup(mapper, context);
@@ -140,7 +151,7 @@ struct MapPhase final : Operator {
     if (context.status().ok()) CallCleanup(mapper, context);
     task.counters().Add(counter::kTaskGroup, counter::kMapInputRecords, records);
     reader.Close(task);
-    return context.status();
+    return context.status().ok() ? outputs.Close() : context.status();
   }
 
   JobOptions options;
@@ -288,7 +299,7 @@ class Folder {
 
 // The map side's sink: partitions and encodes. With a combiner that folds, pairs meet in a table
 // first; with another one the shuffle combines them.
-template <class K, class V, class P, class C>
+template <class K, class V, class P, class C, class Sort = NoOrder, class Grouping = NoOrder>
 struct ShuffleMapSink final : PairStage<K, V> {
   static constexpr const char* kKind = "ShuffleMapSink";
   using In = std::pair<K, V>;
@@ -301,7 +312,12 @@ struct ShuffleMapSink final : PairStage<K, V> {
     task_ = &task;
     partitions_ = task.shuffle_partitions();
     TaskAttemptContext context(&task, &options);
-    if constexpr (requires { partitioner_.Setup(context); }) partitioner_.Setup(context);
+    order_ = sort_.Open(context);
+    if constexpr (requires { partitioner_.Setup(context); }) {
+      partitioner_.Setup(context);
+    } else if constexpr (requires { partitioner_.Setup(context, order_, order_); }) {
+      partitioner_.Setup(context, order_, grouping_.Open(context));
+    }
     RETURN_IF_ERROR(context.status());
     if constexpr (Folds<C, V>()) folding_.emplace(&task, &options);
     RETURN_IF_ERROR(inputs.Produce(0, this));
@@ -413,6 +429,8 @@ struct ShuffleMapSink final : PairStage<K, V> {
       }
     }
     ShuffleWriteOptions write;
+    write.order = order_;
+    write.key_text = &KeyText<K>;
     write.combiner = combiner_.get();
     ASSIGN_OR_RETURN(sink_, task_->OpenShuffleSink(write));
     return Status::Ok();
@@ -443,6 +461,9 @@ struct ShuffleMapSink final : PairStage<K, V> {
   }
 
   TaskContext* task_ = nullptr;
+  Sort sort_;
+  Grouping grouping_;
+  const KeyOrder* order_ = nullptr;
   P partitioner_;
   std::unique_ptr<GroupCombiner> combiner_;
   std::unique_ptr<ShuffleSink> sink_;
@@ -453,35 +474,7 @@ struct ShuffleMapSink final : PairStage<K, V> {
   [[no_unique_address]] std::conditional_t<Folds<C, V>(), std::optional<Folding>, Nothing> folding_;
 };
 
-// One group of a sorted shuffle at a time, over its reader.
-class TUSK_EXPORT ShuffleGroups final : public ValueStream {
- public:
-  explicit ShuffleGroups(ShuffleSource* source) : source_(source) {}
-
-  bool NextGroup();
-  // Each value is a step of it.
-  void set_context(TaskAttemptContext* context) { context_ = context; }
-  const std::string& key() const { return key_; }
-  bool Next(std::string_view* value) override;
-  const Status& status() const { return status_; }
-  int64_t records() const { return records_; }
-
- private:
-  bool Advance();
-
-  ShuffleSource* const source_;
-  TaskAttemptContext* context_ = nullptr;
-  std::string key_;
-  std::string_view next_key_;
-  std::string_view next_value_;
-  bool started_ = false;
-  bool has_next_ = false;  // next_key_, next_value_ are not given out yet
-  bool in_group_ = false;
-  int64_t records_ = 0;
-  Status status_;
-};
-
-template <class R>
+template <class R, class Sort = NoOrder, class Grouping = NoOrder>
 struct ReducePhase final : Operator {
   static constexpr const char* kKind = "ReducePhase";
   using In = void;
@@ -490,36 +483,57 @@ struct ReducePhase final : Operator {
 
   Status Run(TaskContext& task, Inputs& inputs) override {
     auto* out = static_cast<PairStage<typename R::OutputKey, typename R::OutputValue>*>(next());
-    ASSIGN_OR_RETURN(const std::unique_ptr<ShuffleSource> source, inputs.OpenShuffle(0, {}));
-    ShuffleGroups groups(source.get());
+    options = SettingsOf(task, options);
+    typename R::Context context(&task, &options, out);
+    NamedOutputs outputs(&task, &options, /*of_mapper=*/false);
+    context.set_outputs(&outputs);
+    Sort sort;
+    Grouping grouping;
+    const UserOrder* const order = sort.Open(context);
+    RETURN_IF_ERROR(context.status());
+    ASSIGN_OR_RETURN(const auto source, inputs.OpenShuffle(0, {.order = order}));
+    ShuffleGroups groups(source.get(), &context, order, grouping.Open(context));
+    RETURN_IF_ERROR(Reduce(task, groups, context));
+    return outputs.Close();
+  }
+
+  JobOptions options;
+
+ private:
+  static constexpr bool kKeysOfAGroupDiffer =
+      !std::is_same_v<Sort, NoOrder> || !std::is_same_v<Grouping, NoOrder>;
+
+  static Status Reduce(TaskContext& task, ShuffleGroups& groups, typename R::Context& context) {
     KeptValues kept_values(&task);
     constexpr bool keeps = kMayHoldView<typename R::InputValue>;
-    typename R::Context context(&task, &options, out);
-    groups.set_context(&context);
     const Watched watched(&task, context);
     R reducer;
     CallSetup(reducer, context);
     typename R::InputKey key{};
+    KeyFollower follower(&task, &groups, &key);
+    ValueStream* const stream =
+        kKeysOfAGroupDiffer ? static_cast<ValueStream*>(&follower) : &groups;
     std::string kept;
     int64_t count = 0;
     while (context.status().ok() && groups.NextGroup()) {
-      if (!DecodeWithViews(groups.key(), &key, &kept)) {
+      if constexpr (kKeysOfAGroupDiffer) {
+        if (!follower.BeginGroup()) return follower.status();
+      } else if (!DecodeWithViews(groups.key(), &key, &kept)) {
         return DataLossError("a key of the shuffle does not decode");
       }
-      typename R::Values values(keeps ? kept_values.Of(&groups) : &groups);
+      typename R::Values values(keeps ? kept_values.Of(stream) : stream);
       reducer.Reduce(key, values, context);
       if (values.bad()) return DataLossError("a value of the shuffle does not decode");
       RETURN_IF_ERROR(kept_values.status());
       if (++count % kRecordsPerCheck == 0) RETURN_IF_ERROR(task.Check());
     }
     RETURN_IF_ERROR(groups.status());
+    RETURN_IF_ERROR(follower.status());
     if (context.status().ok()) CallCleanup(reducer, context);
     task.counters().Add(counter::kTaskGroup, counter::kReduceInputGroups, count);
     task.counters().Add(counter::kTaskGroup, counter::kReduceInputRecords, groups.records());
     return context.status();
   }
-
-  JobOptions options;
 };
 
 // Output has Writer<K, V>: Open(TaskContext&, const JobOptions&, name), Write(key, value), Close().
@@ -531,24 +545,23 @@ struct OutputSink final : PairStage<K, V> {
   static std::unique_ptr<Operator> Decode(Reader& bound) { return DecodePhase<OutputSink>(bound); }
 
   Status Run(TaskContext& task, Inputs& inputs) override {
-    char name[32];
-    std::snprintf(name, sizeof(name), "part-%s-%05d",
-                  options.Get("tusk.job.map-only").has_value() ? "m" : "r",
-                  task.attempt().partition);
+    task_ = &task;
+    map_only_ = options.Get(kMapOnly).has_value();
+    const bool lazy = options.Get(kLazyOutput).has_value();
     options = SettingsOf(task, options);
-    RETURN_IF_ERROR(writer_.Open(task, options, name));
+    if (!lazy) RETURN_IF_ERROR(Open());
     RETURN_IF_ERROR(inputs.Produce(0, this));
+    if (!open_) return Status::Ok();
     RETURN_IF_ERROR(writer_.Close());
     task.counters().Add(counter::kTaskGroup,
-                        options.Get("tusk.job.map-only").has_value()
-                            ? counter::kMapOutputRecords
-                            : counter::kReduceOutputRecords,
+                        map_only_ ? counter::kMapOutputRecords : counter::kReduceOutputRecords,
                         records_);
     task.counters().Add(counter::kFileSystemGroup, counter::kHdfsBytesWritten, writer_.bytes());
     return Status::Ok();
   }
 
   Status Push(const K& key, const V& value) override {
+    if (!open_) RETURN_IF_ERROR(Open());
     ++records_;
     return writer_.Write(key, value);
   }
@@ -556,6 +569,16 @@ struct OutputSink final : PairStage<K, V> {
   JobOptions options;
 
  private:
+  Status Open() {
+    open_ = true;
+    name_ = TaskFileName("part", map_only_, task_->attempt().partition);
+    return writer_.Open(*task_, options, name_.c_str());
+  }
+
+  TaskContext* task_ = nullptr;
+  bool map_only_ = false;
+  bool open_ = false;
+  std::string name_;
   typename Output::template Writer<K, V> writer_;
   int64_t records_ = 0;
 };

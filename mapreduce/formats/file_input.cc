@@ -39,20 +39,12 @@ class SplitSource final : public ByteSource {
 
 class DecompressedSource final : public ByteSource {
  public:
-  DecompressedSource(std::shared_ptr<FileReader> file, std::unique_ptr<Decompressor> decompressor)
-      : file_(std::move(file)), decompressor_(std::move(decompressor)) {}
+  DecompressedSource(std::string path, std::shared_ptr<FileReader> file,
+                     std::unique_ptr<Decompressor> decompressor)
+      : path_(std::move(path)), file_(std::move(file)), decompressor_(std::move(decompressor)) {}
 
   StatusOr<size_t> Read(char* to, size_t size) override {
-    while (at_ == ready_.size() && !ended_) {
-      ready_.clear();
-      at_ = 0;
-      piece_.resize(kCompressedPiece);
-      ASSIGN_OR_RETURN(const size_t got, file_->Read(piece_.data(), piece_.size()));
-      ended_ = got == 0;
-      RETURN_IF_ERROR(ended_
-                          ? decompressor_->Finish()
-                          : decompressor_->Feed(std::string_view(piece_).substr(0, got), &ready_));
-    }
+    while (at_ == ready_.size() && !ended_) RETURN_IF_ERROR(Expand());
     const size_t count = std::min(size, ready_.size() - at_);
     std::copy_n(ready_.data() + at_, count, to);
     at_ += count;
@@ -60,9 +52,29 @@ class DecompressedSource final : public ByteSource {
   }
 
  private:
+  Status Expand() {
+    ready_.clear();
+    at_ = 0;
+    if (unfed_.empty()) {
+      piece_.resize(kCompressedPiece);
+      ASSIGN_OR_RETURN(const size_t got, file_->Read(piece_.data(), piece_.size()));
+      unfed_ = {piece_.data(), got};
+      ended_ = got == 0;
+    }
+    const std::string_view bytes = unfed_.substr(0, decompressor_->piece_bytes());
+    unfed_.remove_prefix(bytes.size());
+    const Status fed = ended_ ? decompressor_->Finish() : decompressor_->Feed(bytes, &ready_);
+    if (fed.code() != Code::kDataLoss) return fed;
+    return DataLossError(path_ + ": " + fed.message() + " (before byte " +
+                         std::to_string(file_->position() - std::ssize(unfed_)) +
+                         "); replace the file, or take it out of the input");
+  }
+
+  const std::string path_;
   const std::shared_ptr<FileReader> file_;
   const std::unique_ptr<Decompressor> decompressor_;
   std::string piece_;
+  std::string_view unfed_;  // The rest of piece_.
   std::string ready_;
   size_t at_ = 0;
   bool ended_ = false;
@@ -248,7 +260,8 @@ StatusOr<SplitFile> SplitFile::OpenAs(TaskContext& task, const FileSplit& split,
   opened.compressed_ = format != CompressionFormat::kNone;
   if (opened.compressed_) {
     ASSIGN_OR_RETURN(auto decompressor, NewDecompressor(format));
-    opened.source_ = std::make_unique<DecompressedSource>(opened.file_, std::move(decompressor));
+    opened.source_ =
+        std::make_unique<DecompressedSource>(split.path, opened.file_, std::move(decompressor));
     return opened;
   }
   RETURN_IF_ERROR(opened.file_->Seek(offset));

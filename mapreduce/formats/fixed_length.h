@@ -28,6 +28,7 @@ struct FixedLengthInput {
     Status Open(mapreduce::TaskContext& task, const mapreduce::JobOptions& options,
                 std::string_view split);
     StatusOr<bool> Next(int64_t* offset, std::string_view* record);
+    const std::string& path() const { return split_.path; }
     double progress() const;
     void Close(mapreduce::TaskContext& task) { file_.Count(task); }
 

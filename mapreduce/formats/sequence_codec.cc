@@ -23,7 +23,8 @@ using Text = JavaWritable<std::string_view>;
 }  // namespace
 
 Status SequenceDecoder::Corrupt(const std::string& what) const {
-  return DataLossError("File is corrupt! Near byte " + std::to_string(position_) + ": " + what);
+  return DataLossError("File is corrupt! Near byte " + std::to_string(position_) + ": " + what +
+                       "; replace the file, or leave it out");
 }
 
 StatusOr<std::string_view> SequenceDecoder::Peek(size_t count) {

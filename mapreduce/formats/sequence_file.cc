@@ -27,7 +27,28 @@ Status WrongClass(const std::string& part, std::string_view asked, const std::st
                               found + "; read it with the type that matches the file's class");
 }
 
+bool AppendBytes(std::string_view serialized, std::string* out) {
+  BytesWritable value;
+  if (!JavaWritable<BytesWritable>::Decode(serialized, &value)) return false;
+  out->append(value.bytes);
+  return true;
+}
+
 }  // namespace
+
+StatusOr<SequenceFileHeader> SequenceCompression(const JobOptions& settings) {
+  const std::string type = settings.Get(output_option::kCompressType).value_or("RECORD");
+  SequenceFileHeader header;
+  header.blocks = type == "BLOCK";
+  if (type == "RECORD" || type == "BLOCK") {
+    ASSIGN_OR_RETURN(header.codec, OutputCompression(settings.Get(output_option::kCompress),
+                                                     settings.Get(output_option::kCodec)));
+  } else if (type != "NONE") {
+    return InvalidArgumentError(std::string(output_option::kCompressType) + "=" + type +
+                                " is not known: expected NONE, RECORD or BLOCK");
+  }
+  return header;
+}
 
 Status SequenceFileReader::Open(TaskContext& task, std::string_view split) {
   ASSIGN_OR_RETURN(split_, FileSplit::Decode(split));
@@ -71,20 +92,14 @@ double SequenceFileReader::progress() const {
 Status SequenceFileWriter::Open(TaskContext& task, const JobOptions& options,
                                 const std::string& name, std::string_view key_class,
                                 std::string_view value_class) {
-  const auto setting = [&](std::string_view key) { return JobSetting(task, options, key); };
-  const std::string type = setting(output_option::kCompressType).value_or("RECORD");
-  SequenceFileHeader header{std::string(key_class), std::string(value_class)};
-  header.blocks = type == "BLOCK";
-  if (type == "RECORD" || type == "BLOCK") {
-    ASSIGN_OR_RETURN(header.codec, OutputCompression(setting(output_option::kCompress),
-                                                     setting(output_option::kCodec)));
-  } else if (type != "NONE") {
-    return InvalidArgumentError(std::string(output_option::kCompressType) + "=" + type +
-                                " is not known: expected NONE, RECORD or BLOCK");
-  }
-  ASSIGN_OR_RETURN(const int64_t block_bytes,
-                   SizeOption(JobOptions().Over(setting), output_option::kSequenceBlockBytes,
-                              SequenceEncoder::kBlockBytes));
+  const JobOptions settings =
+      JobOptions().Over([&](std::string_view key) { return JobSetting(task, options, key); });
+  ASSIGN_OR_RETURN(SequenceFileHeader header, SequenceCompression(settings));
+  header.key_class = key_class;
+  header.value_class = value_class;
+  ASSIGN_OR_RETURN(
+      const int64_t block_bytes,
+      SizeOption(settings, output_option::kSequenceBlockBytes, SequenceEncoder::kBlockBytes));
   JobOptions as_it_is;
   as_it_is.Set(output_option::kCompress, "false");
   RETURN_IF_ERROR(file_.Open(task, name, as_it_is));
@@ -108,13 +123,18 @@ Status SequenceFileAsTextInput::Reader::Open(mapreduce::TaskContext& task,
                                              const mapreduce::JobOptions& /*options*/,
                                              std::string_view split) {
   RETURN_IF_ERROR(file_.Open(task, split));
-  return FindPrinters().WithContext(file_.path());
+  ASSIGN_OR_RETURN(print_key_, PrinterOf(file_.key_class()));
+  ASSIGN_OR_RETURN(print_value_, PrinterOf(file_.value_class()));
+  return Status::Ok();
 }
 
-Status SequenceFileAsTextInput::Reader::FindPrinters() {
-  ASSIGN_OR_RETURN(print_key_, mapreduce::PrinterOf(file_.key_class()));
-  ASSIGN_OR_RETURN(print_value_, mapreduce::PrinterOf(file_.value_class()));
-  return Status::Ok();
+StatusOr<mapreduce::WritablePrinter> SequenceFileAsTextInput::Reader::PrinterOf(
+    std::string_view java_class) const {
+  if (keep_bytes_ && java_class == JavaWritable<BytesWritable>::kClass)
+    return &mapreduce::AppendBytes;
+  auto printer = mapreduce::PrinterOf(java_class);
+  if (!printer.ok()) return printer.status().WithContext(path());
+  return printer;
 }
 
 StatusOr<bool> SequenceFileAsTextInput::Reader::Next(std::string_view* key,

@@ -29,6 +29,9 @@ inline constexpr const char* kCompressType = "mapreduce.output.fileoutputformat.
 inline constexpr const char* kSequenceBlockBytes = "io.seqfile.compress.blocksize";
 }  // namespace output_option
 
+// Returns a header with the compression that `settings` ask for, and without classes.
+TUSK_EXPORT StatusOr<SequenceFileHeader> SequenceCompression(const JobOptions& settings);
+
 // Reads the records of one split, as their Java classes serialized them.
 class TUSK_EXPORT SequenceFileReader {
  public:
@@ -101,6 +104,7 @@ struct SequenceFileInput {
       }
       return file_.BadRecord();
     }
+    const std::string& path() const { return file_.path(); }
     double progress() const { return file_.progress(); }
     void Close(mapreduce::TaskContext& task) { file_.Close(task); }
 
@@ -116,12 +120,17 @@ struct SequenceFileAsTextInput : SequenceFileInput<std::string_view, std::string
     Status Open(mapreduce::TaskContext& task, const mapreduce::JobOptions& options,
                 std::string_view split);
     StatusOr<bool> Next(std::string_view* key, std::string_view* value);
+    const std::string& path() const { return file_.path(); }
     double progress() const { return file_.progress(); }
     void Close(mapreduce::TaskContext& task) { file_.Close(task); }
 
-   private:
-    Status FindPrinters();
+    // Before Open: a BytesWritable is given as its bytes, not in hexadecimal digits.
+    void KeepBytes() { keep_bytes_ = true; }
 
+   private:
+    StatusOr<mapreduce::WritablePrinter> PrinterOf(std::string_view java_class) const;
+
+    bool keep_bytes_ = false;
     mapreduce::SequenceFileReader file_;
     mapreduce::WritablePrinter print_key_ = nullptr;
     mapreduce::WritablePrinter print_value_ = nullptr;

@@ -66,7 +66,9 @@ Status TextInput::Reader::Open(mapreduce::TaskContext& task, const mapreduce::Jo
   ASSIGN_OR_RETURN(file_, mapreduce::SplitFile::Open(task, split_, split_.offset));
   const int64_t end = file_.compressed() ? -1 : split_.offset + split_.length;
   if (split_.offset > 0) return OpenWithin(settings, end);
-  lines_.emplace(file_.source(), 0, end);
+  // Clearing a whole buffer would cost more than reading a tiny file.
+  const int64_t buffer_bytes = std::clamp<int64_t>(split_.file_length, 16 << 10, 1 << 20);
+  lines_.emplace(file_.source(), 0, end, static_cast<size_t>(buffer_bytes));
   ASSIGN_OR_RETURN(const std::string_view first_bytes, lines_->Peek(mapreduce::kMarkBytes));
   size_t mark_bytes = 0;
   ASSIGN_OR_RETURN(RecordForm form, FormOf(settings, first_bytes, &mark_bytes));

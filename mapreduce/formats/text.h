@@ -40,6 +40,7 @@ struct TextInput {
     StatusOr<bool> Next(int64_t* offset, std::string_view* line) {
       return decoder_ == nullptr ? lines_->Next(offset, line) : NextDecoded(offset, line);
     }
+    const std::string& path() const { return split_.path; }
     double progress() const;
     void Close(mapreduce::TaskContext& task);
 

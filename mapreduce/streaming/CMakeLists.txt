@@ -1,10 +1,12 @@
 tusk_library(
   mapreduce_streaming
   SRCS aggregate.cc
+       counter_report.cc
        key_fields.cc
        line_protocol.cc
        streaming_arguments.cc
        streaming_child.cc
+       streaming_formats.cc
        streaming_job.cc
        streaming_options.cc
        streaming_phases.cc

@@ -44,8 +44,7 @@ constexpr Flag kFlags[] = {
 };
 
 // Flags whose work is not there.
-constexpr std::string_view kNotThere[] = {"-inputreader", "-mapdebug", "-reducedebug",
-                                          "-lazyOutput", "-libjars"};
+constexpr std::string_view kNotThere[] = {"-inputreader", "-mapdebug", "-reducedebug", "-libjars"};
 
 const Flag* FindFlag(std::string_view word) {
   const auto* const it = std::find_if(std::begin(kFlags), std::end(kFlags),
@@ -73,7 +72,7 @@ void AddPaths(std::string_view list, std::vector<std::string>* out) {
 std::string PresentName(const std::string& key) {
   if (key == "mapred.partitioner.class") return stream_option::kPartitioner;
   if (key == "mapreduce.job.inputformat.class") return stream_option::kInputFormat;
-  if (key == "mapreduce.job.outputformat.class") return "mapred.output.format.class";
+  if (key == "mapreduce.job.outputformat.class") return stream_option::kOutputFormat;
   const std::string name(CurrentJobKeyName(key));
   return name == key ? name : PresentName(name);
 }
@@ -113,6 +112,7 @@ Status Parser::Take(const std::string& flag, const std::vector<std::string>& val
   if (std::find(std::begin(kNotThere), std::end(kNotThere), flag) != std::end(kNotThere)) {
     return UnimplementedError(flag + " is not supported yet by tusk mapred streaming");
   }
+  if (flag == "-lazyOutput") flags.Set(stream_option::kLazyOutput, "true");
   if (flag == "-background") parsed.background = true;
   if (flag == "-verbose" || flag == "-debug") parsed.verbose = true;
   for (const std::string& value : values) {
@@ -141,7 +141,7 @@ Status Parser::Take(const std::string& flag, const std::vector<std::string>& val
     } else if (flag == "-inputformat") {
       flags.Set(stream_option::kInputFormat, value);
     } else if (flag == "-outputformat") {
-      flags.Set("mapred.output.format.class", value);
+      flags.Set(stream_option::kOutputFormat, value);
     } else if (flag == "-io") {
       for (const char* key : {"stream.map.input", "stream.map.output", "stream.reduce.input",
                               "stream.reduce.output"}) {

@@ -5,7 +5,8 @@
 #include "common/config/configuration.h"
 #include "common/config/mapred_keys.h"
 #include "mapreduce/formats/file_input.h"
-#include "mapreduce/formats/line_splits.h"
+#include "mapreduce/streaming/counter_report.h"
+#include "mapreduce/streaming/streaming_formats.h"
 #include "mapreduce/streaming/streaming_phases.h"
 
 namespace tusk::mapreduce {
@@ -24,16 +25,11 @@ Status AddConfiguration(const std::string& file, JobOptions* options) {
 
 StatusOr<JobResult> RunStreamingJob(Program* program, const StreamingArguments& arguments) {
   Job::Parts parts;
-  parts.splitter = [](FileSystem& fs, const JobOptions& options,
-                      const std::vector<std::string>& paths) {
-    const std::string format = options.Get(stream_option::kInputFormat).value_or("");
-    return format.ends_with("NLineInputFormat") ? SplitLines(fs, options, paths)
-                                                : SplitFiles(fs, options, paths);
-  };
+  parts.splitter = StreamingInputOf(arguments.options).splitter;
   parts.map = StreamingMapPhase();
   parts.shuffle = StreamingShuffleSink();
   parts.reduce = StreamingReducePhase();
-  parts.output = StreamingOutputSink();
+  parts.output = StreamingOutputOf(arguments.options);
   if (arguments.options.Get(stream_option::kReduces) == "0") {
     parts.shuffle = nullptr;
     parts.reduce = nullptr;
@@ -47,12 +43,17 @@ StatusOr<JobResult> RunStreamingJob(Program* program, const StreamingArguments& 
     inputs += (inputs.empty() ? "" : ",") + input;
   }
   job.SetOutput(arguments.output);
-  for (const auto& [key, value] : arguments.options.values()) job.Set(key, value);
+  job.SetOptions(arguments.options);
+  if (IsTrue(arguments.options.Get(stream_option::kLazyOutput))) job.SetLazyOutput();
   // For the programs, which find all settings in their environment.
   job.Set("mapreduce.job.name", name);
   job.Set("mapreduce.input.fileinputformat.inputdir", inputs);
   job.Set("mapreduce.output.fileoutputformat.outputdir", arguments.output);
-  return job.Run();
+  ASSIGN_OR_RETURN(JobResult result, job.Run());
+  if (IsTrue(arguments.options.Get(stream_option::kPrintCounters)) && !result.already_committed) {
+    program->Print(CounterReport(result.counters, arguments.output));
+  }
+  return result;
 }
 
 }  // namespace tusk::mapreduce

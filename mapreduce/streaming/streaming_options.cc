@@ -7,7 +7,7 @@
 #include <charconv>
 
 #include "mapreduce/formats/file_input.h"
-#include "mapreduce/formats/output_file.h"
+#include "mapreduce/formats/sequence_file.h"
 #include "mapreduce/formats/text_encoding.h"
 #include "mapreduce/streaming/key_fields.h"
 #include "mapreduce/streaming/line_protocol.h"
@@ -25,14 +25,17 @@ Status Refused(const std::string& key, const std::string& value, const std::stri
 // Settings that name a Java class, and those of them that there is a counterpart for.
 struct ClassOption {
   const char* key;
-  std::array<std::string_view, 3> known;  // by the simple name
+  std::array<std::string_view, 7> known;  // by the simple name
   const char* instead;
 };
 constexpr ClassOption kClasses[] = {
     {stream_option::kInputFormat,
-     {"TextInputFormat", "KeyValueTextInputFormat", "NLineInputFormat"},
-     "the input formats are TextInputFormat, KeyValueTextInputFormat and NLineInputFormat"},
-    {"mapred.output.format.class", {"TextOutputFormat"}, "the output format is TextOutputFormat"},
+     {"TextInputFormat", "KeyValueTextInputFormat", "NLineInputFormat", "CombineTextInputFormat",
+      "SequenceFileInputFormat", "SequenceFileAsTextInputFormat", "CombineSequenceFileInputFormat"},
+     "`mapred streaming -help` lists the input formats"},
+    {stream_option::kOutputFormat,
+     {"TextOutputFormat", "SequenceFileOutputFormat"},
+     "the output formats are TextOutputFormat and SequenceFileOutputFormat"},
     {stream_option::kComparator,
      {"KeyFieldBasedComparator", "Text$Comparator"},
      "the key comparator is KeyFieldBasedComparator"},
@@ -50,7 +53,7 @@ constexpr ClassOption kClasses[] = {
     {"mapred.reducer.class", {}, "name a program by -reducer"},
     {"mapreduce.job.reduce.class", {}, "name a program by -reducer"},
     {"mapreduce.input.pathFilter.class", {}, "name the files by a pattern after -input"},
-    {"mapreduce.output.lazyoutputformat.outputformat", {}, ""},
+    {"mapreduce.output.lazyoutputformat.outputformat", {}, "use -lazyOutput"},
     {"stream.io.identifier.resolver.class", {}, ""},
     {"stream.recordreader.class", {}, ""},
 };
@@ -178,6 +181,11 @@ Status CheckStreamingOptions(const JobOptions& options) {
     if (!parsed.ok()) return parsed.status().WithContext(key);
   }
   RETURN_IF_ERROR(CheckEncodingName(options.Get(kInputEncoding).value_or("")));
+  if (options.Get(stream_option::kOutputFormat)
+          .value_or("")
+          .ends_with("SequenceFileOutputFormat")) {
+    return SequenceCompression(options).status();
+  }
   return OutputCompression(options.Get(output_option::kCompress),
                            options.Get(output_option::kCodec))
       .status();

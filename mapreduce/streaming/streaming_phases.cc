@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "mapreduce/api/phases.h"
-#include "mapreduce/formats/text.h"
 #include "mapreduce/streaming/aggregate.h"
 #include "mapreduce/streaming/key_fields.h"
 #include "mapreduce/streaming/line_protocol.h"
+#include "mapreduce/streaming/streaming_formats.h"
 #include "mapreduce/streaming/task_program.h"
 
 namespace tusk::mapreduce {
@@ -39,10 +39,6 @@ bool EndsWithClass(const std::optional<std::string>& name, std::string_view simp
   return name.has_value() && name->ends_with(simple);
 }
 
-bool IsKeyValueInput(const JobOptions& options) {
-  return EndsWithClass(options.Get(stream_option::kInputFormat), "KeyValueTextInputFormat");
-}
-
 // Whether the job's keys are the places of its lines: where no program has seen them, as in Hadoop.
 // With a reducer alone Hadoop refuses such keys; it gets the lines as `cat` would hand them on.
 bool KeysArePlaces(const JobOptions& options) {
@@ -57,7 +53,7 @@ StatusOr<std::unique_ptr<FieldOrder>> OrderOf(const JobOptions& options) {
   std::string fields;
   if (EndsWithClass(options.Get(stream_option::kComparator), "KeyFieldBasedComparator")) {
     fields = options.Get(stream_option::kComparatorOptions).value_or("");
-  } else if (KeysArePlaces(options) && !IsKeyValueInput(options)) {
+  } else if (KeysArePlaces(options) && !StreamingInputOf(options).has_keys) {
     fields = "-n";
   }
   if (fields.empty()) return std::unique_ptr<FieldOrder>();
@@ -80,36 +76,6 @@ StatusOr<std::optional<KeyFields>> PartitionFieldsOf(const JobOptions& options) 
   return std::optional(std::move(fields));
 }
 
-// Records as the input format has them: what the mapper gets as key and value.
-class MapInput {
- public:
-  explicit MapInput(const JobOptions& options)
-      : key_value_(IsKeyValueInput(options)),
-        key_value_separator_(options.Get(stream_option::kKeyValueSeparator).value_or("\t")) {
-    key_value_separator_.resize(std::min<size_t>(key_value_separator_.size(), 1));  // as Hadoop
-  }
-
-  bool key_value() const { return key_value_; }
-
-  StatusOr<bool> Next(TextInput::Reader* reader, std::string_view* key, std::string_view* value) {
-    int64_t offset = 0;
-    ASSIGN_OR_RETURN(const bool more, reader->Next(&offset, value));
-    if (!more) return false;
-    if (key_value_) {
-      std::tie(*key, *value) = SplitKeyValue(*value, key_value_separator_, 1);
-    } else {
-      offset_ = std::to_string(offset);
-      *key = offset_;
-    }
-    return true;
-  }
-
- private:
-  const bool key_value_;
-  std::string key_value_separator_;
-  std::string offset_;
-};
-
 // The mapper's process as a source: records of the split in, key and value pairs out.
 struct MapSource final : Operator {
   static constexpr const char* kKind = "StreamingMap";
@@ -121,8 +87,8 @@ struct MapSource final : Operator {
     auto* out = static_cast<LineStage*>(next());
     const LineFormat format(options, stream_option::kMapSeparator, stream_option::kMapKeyFields);
     const std::string mapper = options.Get(stream_option::kMapper).value_or("");
-    MapInput input(options);
-    ASSIGN_OR_RETURN(const FileSplit split, FileSplit::Decode(inputs.split()));
+    const StreamingInput& input = StreamingInputOf(options);
+    ASSIGN_OR_RETURN(const FileSplit split, input.FirstFile(inputs.split()));
     std::unique_ptr<TaskProgram> program;
     if (!IsIdentity(mapper)) {
       ASSIGN_OR_RETURN(program, TaskProgram::Start(task, options, mapper, /*is_map=*/true, &split,
@@ -131,19 +97,18 @@ struct MapSource final : Operator {
                                                      return out->Push(key, value);
                                                    }));
     }
-    const bool keep_keys = input.key_value() || KeysArePlaces(options);
+    const bool keep_keys = input.has_keys || KeysArePlaces(options);
     // Hadoop leaves the lines' places out for plain text alone.
-    const bool plain = !input.key_value() &&
-                       !EndsWithClass(options.Get(stream_option::kInputFormat), "NLineInputFormat");
+    const bool plain = input.name == "TextInputFormat";
     const bool ignore_key = IsTrue(options.Get(stream_option::kIgnoreKey), plain);
     const std::string separator = options.Get(stream_option::kMapInputSeparator).value_or("\t");
-    TextInput::Reader reader;
-    RETURN_IF_ERROR(reader.Open(task, options, inputs.split()));
+    const std::unique_ptr<StreamingReader> reader = input.new_reader();
+    RETURN_IF_ERROR(reader->Open(task, options, inputs.split()));
     int64_t records = 0;
     std::string_view key;
     std::string_view value;
     while (true) {
-      ASSIGN_OR_RETURN(const bool more, input.Next(&reader, &key, &value));
+      ASSIGN_OR_RETURN(const bool more, reader->Next(&key, &value));
       if (!more) break;
       if (program == nullptr) {
         if (!keep_keys) std::tie(key, value) = format.Split(value);
@@ -154,10 +119,10 @@ struct MapSource final : Operator {
       }
       if (++records % kRecordsPerCheck == 0) {
         RETURN_IF_ERROR(task.Check());
-        task.SetProgress(reader.progress());
+        task.SetProgress(reader->progress());
       }
     }
-    reader.Close(task);
+    reader->Close(task);
     task.counters().Add(counter::kTaskGroup, counter::kMapInputRecords, records);
     return program == nullptr ? Status::Ok() : program->Finish();
   }
@@ -184,6 +149,7 @@ struct ShuffleSinkOfLines final : LineStage {
     ASSIGN_OR_RETURN(partition_fields_, PartitionFieldsOf(options));
     ShuffleWriteOptions write;
     write.order = order_.get();
+    write.key_text = &KeyText<std::string_view>;
     ASSIGN_OR_RETURN(sink_, task.OpenShuffleSink(write));
     partitions_ = task.shuffle_partitions();
     RETURN_IF_ERROR(inputs.Produce(0, this));
@@ -243,6 +209,8 @@ struct ShuffleSinkOfLines final : LineStage {
     counters.Add(counter::kTaskGroup, counter::kCombineInputRecords,
                  static_cast<int64_t>(gathered_.size()));
     counters.Add(counter::kTaskGroup, counter::kCombineOutputRecords, combined);
+    // The shuffle has counted what the combiner gave; the mapper gave what the combiner took.
+    counters.Add(counter::kTaskGroup, counter::kMapOutputRecords, std::ssize(gathered_) - combined);
     gathered_.clear();
     gathered_bytes_ = 0;
     return Status::Ok();
@@ -256,17 +224,6 @@ struct ShuffleSinkOfLines final : LineStage {
   int partitions_ = 1;
   std::vector<Line> gathered_;
   int64_t gathered_bytes_ = 0;
-};
-
-// Text, in files named as Hadoop's streaming does: part-00000, of its old interface.
-struct StreamingOutput {
-  template <class K, class V>
-  class Writer : public TextOutput::Writer<K, V> {
-   public:
-    Status Open(TaskContext& task, const JobOptions& options, const std::string& name) {
-      return TextOutput::Writer<K, V>::Open(task, options, "part" + name.substr(name.rfind('-')));
-    }
-  };
 };
 
 // What takes a reducer's records, in order.
@@ -413,9 +370,6 @@ const OpDescriptor* StreamingShuffleSink() {
 }
 const OpDescriptor* StreamingReducePhase() {
   return DescriptorOf<ReduceSource>();
-}
-const OpDescriptor* StreamingOutputSink() {
-  return DescriptorOf<OutputSink<StreamingOutput, std::string_view, std::string_view>>();
 }
 
 }  // namespace tusk::mapreduce

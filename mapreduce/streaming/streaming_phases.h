@@ -1,5 +1,5 @@
 // A streaming job's steps as operators: the mapper's process as a source over text lines, the
-// combiner and partitioner on the map side, the reducer's process, and lines as output.
+// combiner and partitioner on the map side, and the reducer's process.
 //
 // Their options travel with the job, under Hadoop's names; streaming_options.cc says which values
 // there may be.
@@ -32,10 +32,11 @@ inline constexpr const char* kExitIsFailure = "stream.non.zero.exit.is.failure";
 inline constexpr const char* kReporterPrefix = "stream.stderr.reporter.prefix";
 inline constexpr const char* kEnvironment = "stream.addenvironment";
 inline constexpr const char* kTruncateLimit = "stream.jobconf.truncate.limit";
-// Input, order and partitions.
+inline constexpr const char* kPrintCounters = "stream.counters.print";
+// Formats, order and partitions.
 inline constexpr const char* kInputFormat = "mapred.input.format.class";
-inline constexpr const char* kKeyValueSeparator =
-    "mapreduce.input.keyvaluelinerecordreader.key.value.separator";
+inline constexpr const char* kOutputFormat = "mapred.output.format.class";
+inline constexpr const char* kLazyOutput = "stream.output.lazy";
 inline constexpr const char* kComparator = "mapreduce.job.output.key.comparator.class";
 inline constexpr const char* kComparatorOptions = "mapreduce.partition.keycomparator.options";
 inline constexpr const char* kPartitioner = "mapreduce.job.partitioner.class";
@@ -64,6 +65,5 @@ TUSK_EXPORT Status CheckStreamingOptions(const JobOptions& options);
 const OpDescriptor* StreamingMapPhase();
 const OpDescriptor* StreamingShuffleSink();
 const OpDescriptor* StreamingReducePhase();
-const OpDescriptor* StreamingOutputSink();
 
 }  // namespace tusk::mapreduce

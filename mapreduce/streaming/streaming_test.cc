@@ -182,9 +182,9 @@ TEST(StreamingArgumentsTest, WhatIsMissingUnknownOrNotThereIsSaid) {
   for (const std::vector<std::string>& refused : std::vector<std::vector<std::string>>{
            {"-io", "typedbytes"},
            {"-partitioner", "Mine"},
-           {"-inputformat", "SequenceFileInputFormat"},
-           {"-outputformat", "org.apache.hadoop.mapred.SequenceFileOutputFormat"},
-           {"-lazyOutput"},
+           {"-inputformat", "AvroAsTextInputFormat"},
+           {"-outputformat", "org.apache.hadoop.mapred.MapFileOutputFormat"},
+           {"-inputreader", "StreamXmlRecordReader"},
            {"-mapper", "org.apache.hadoop.mapred.lib.TokenCountMapper"},
            {"-D", "mapred.output.key.comparator.class=org.me.MyComparator"},
            {"-D", "mapred.skip.map.max.skip.records=1"}}) {

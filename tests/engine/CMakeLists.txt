@@ -35,3 +35,13 @@ tusk_test(
 if(TARGET program_test)
   target_include_directories(program_test PRIVATE ${PROJECT_SOURCE_DIR}/include)
 endif()
+
+tusk_test(
+  mapreduce_model_test
+  SRCS mapreduce_model_test.cc
+  DEPS tests_local_engine mapreduce_rdd mapreduce_streaming mapreduce_api mapreduce_formats
+  LABELS unit
+  TIMEOUT 180)
+if(TARGET mapreduce_model_test)
+  target_include_directories(mapreduce_model_test PRIVATE ${PROJECT_SOURCE_DIR}/include)
+endif()

@@ -89,8 +89,8 @@ refused_at_once "File: $scratch/none does not exist" $streaming -mapper cat -red
 for flag in -inputreader -mapdebug -lazyOutput; do
   refused_at_once "$flag is not supported yet by tusk mapred streaming" $streaming -mapper cat -reducer cat $flag x
 done
-refused_at_once "=org.apache.hadoop.mapred.SequenceFileInputFormat is not supported" \
-  $streaming -mapper cat -inputformat org.apache.hadoop.mapred.SequenceFileInputFormat
+refused_at_once "=org.apache.hadoop.mapred.SequenceFileAsBinaryInputFormat is not supported" \
+  $streaming -mapper cat -inputformat org.apache.hadoop.mapred.SequenceFileAsBinaryInputFormat
 refused_at_once "org.apache.hadoop.mapred.lib.TokenCountMapper: Java classes are not supported" \
   $streaming -mapper org.apache.hadoop.mapred.lib.TokenCountMapper
 refused_at_once "tusk.input.encoding=KLINGON: no such encoding" $run -D tusk.input.encoding=klingon wordcount /text /out

@@ -70,6 +70,20 @@ struct NoText : Good {
   using Reducer = Take<std::string, int64_t, std::string, Opaque>;
 };
 
+// refused: a comparator must have an int Compare(a, b) for the Mapper's output key, or order it as std::less does
+struct NoOrder : Good {
+  struct SortComparator {
+    bool Compare(const std::string& a, const std::string& b) const { return a < b; }
+  };
+};
+// refused: a job without a Reducer sorts nothing: add one, or leave out its comparators and TotalOrderPartitioner
+struct NothingToSort {
+  using Input = tusk::TextInput;
+  using Mapper = Good::Mapper;
+  using Partitioner = tusk::TotalOrderPartitioner;
+  using Output = tusk::TextOutput;
+};
+
 // refused: the job has no Input: using Input = tusk::TextInput
 struct NoInput {
   using Mapper = Good::Mapper;
@@ -93,6 +107,8 @@ struct SmallCleanup : Good {
 };
 
 void Jobs(tusk::Program& program) {
+  program.NewJob<NoOrder>("");
+  program.NewJob<NothingToSort>("");
   program.NewJob<NoInput>("");
   program.NewJob<PrivateMapper>("");
   program.NewJob<OtherSetup>("");

@@ -1,4 +1,6 @@
 // mapred streaming: Hadoop's flags, the built-in program `streaming`.
+#include <unistd.h>
+
 #include <algorithm>
 #include <cstdio>
 
@@ -24,7 +26,11 @@ constexpr const char* kUsage =
     "the DFS\n"
     "  -archives       <file[#name],...> archives to be unpacked there\n"
     "  -partitioner    <HashPartitioner|KeyFieldBasedPartitioner>\n"
-    "  -inputformat    <TextInputFormat|KeyValueTextInputFormat|NLineInputFormat>\n"
+    "  -inputformat    <TextInputFormat|KeyValueTextInputFormat|NLineInputFormat|\n"
+    "                   SequenceFileInputFormat|SequenceFileAsTextInputFormat|\n"
+    "                   CombineTextInputFormat|CombineSequenceFileInputFormat>\n"
+    "  -outputformat   <TextOutputFormat|SequenceFileOutputFormat>\n"
+    "  -lazyOutput     tasks without output leave no empty files\n"
     "  -numReduceTasks <num> number of reduce tasks\n"
     "  -cmdenv         <n>=<v> environment of the mapper and the reducer\n"
     "  -background     submits the job and does not wait for it\n"
@@ -91,6 +97,10 @@ int Submit(Invocation& invocation) {
   }
   Configuration& conf = invocation.conf;
   for (const auto& [key, value] : parsed->options.values()) conf.Set(key, value, "-D");
+  // People and mrjob read the counters from a terminal. Scripts that take stdout expect nothing there.
+  if (::isatty(STDOUT_FILENO) == 1 && !conf.IsSet(mapreduce::stream_option::kPrintCounters)) {
+    conf.Set(mapreduce::stream_option::kPrintCounters, "true");
+  }
   mapreduce::JobOptions all;
   mapreduce::AddSettings(conf.All(), &all);
   Status status = mapreduce::CheckStreamingOptions(all);
