@@ -20,7 +20,7 @@ h1 { margin-bottom: 0.2em; font-size: 1.7em; }
 h2 { margin-top: 1.8em; font-size: 1.25em; border-bottom: 1px solid var(--rule); }
 h3 { margin-bottom: 0.3em; font-size: 1em; }
 a { color: var(--link); }
-pre { white-space: pre-wrap; }
+pre { white-space: pre-wrap; } td pre { margin: 0; }
 .subtitle { color: var(--soft); margin-top: 0.2em; }
 .good { color: var(--good); } .bad { color: var(--bad); }
 .finding { background: var(--panel); border-left: 4px solid var(--link); padding: 0.6em 1em; }

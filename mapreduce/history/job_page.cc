@@ -111,7 +111,8 @@ Html Failures(const JobView& job) {
   size_t listed = 0;
   for (const AttemptDetail& attempt : job.attempts) {
     if (attempt.state != AttemptState::kFailed || ++listed > kFailuresListed) continue;
-    rows += HtmlRow({attempt.stage.value(), attempt.partition, attempt.host, attempt.message});
+    rows += HtmlRow({attempt.stage.value(), attempt.partition, attempt.host,
+                     Markup("<pre>{}</pre>", {attempt.message})});
   }
   if (rows.empty()) return {};
   return HtmlHeading("Failed attempts") + HtmlTable({"Stage", "Partition", "Worker", "Why"}, rows);

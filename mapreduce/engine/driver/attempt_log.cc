@@ -8,13 +8,16 @@ namespace {
 
 constexpr size_t kMost = 3000;
 constexpr size_t kKept = 2000;
-constexpr size_t kLongestMessage = 400;
+constexpr size_t kMessageEnds = 250;
 
 }  // namespace
 
 void AttemptLog::Add(AttemptDetail attempt) {
   ++added_;
-  attempt.message = attempt.message.substr(0, kLongestMessage);
+  // A traceback has its reason at the end, other messages at the beginning.
+  if (std::string& text = attempt.message; text.size() > 2 * kMessageEnds) {
+    text = text.substr(0, kMessageEnds) + " ... " + text.substr(text.size() - kMessageEnds);
+  }
   const int long_past = attempt.stage.value() - kStagesShown;
   attempts_.push_back(std::move(attempt));
   if (attempts_.size() <= kMost) return;

@@ -11,6 +11,20 @@ constexpr int64_t kSharedBytes = 256 << 10;  // This bounds what one shared task
 constexpr int kMostSharing = 64;
 constexpr Duration kShortestSlow = std::chrono::seconds(1);
 
+// Is asked about one partition after the other, and says whether it still fits into the task.
+struct RoomInTask {
+  bool operator()(int partition) {
+    const std::optional<int64_t> more = dag->SharableBytes(stage, partition);
+    bytes += more.value_or(0);
+    return more.has_value() && bytes <= kSharedBytes && ++count <= kMostSharing;
+  }
+
+  const DagScheduler* dag;
+  StageId stage;
+  int64_t bytes = 0;
+  int count = 0;
+};
+
 // An attempt is slow after twice the usual time, unless it will end before a new one would.
 bool IsSlow(const RunningAttempt& attempt, const StageDetail& stage, TimePoint now) {
   const Duration usual = std::chrono::milliseconds(stage.busy_ms / stage.succeeded);
@@ -21,15 +35,8 @@ bool IsSlow(const RunningAttempt& attempt, const StageDetail& stage, TimePoint n
 }  // namespace
 
 std::vector<int> Driver::TakeFollowersLocked(const Assignment& first) {
-  const DagScheduler& dag = dag_;
-  if (!dag.FindStage(first.stage)->reduces()) return {};
-  int64_t bytes = 0;
-  int count = 0;
-  const auto fits = [&](int partition) {
-    const std::optional<int64_t> more = dag.SharableBytes(first.stage, partition);
-    bytes += more.value_or(0);
-    return more.has_value() && bytes <= kSharedBytes && ++count <= kMostSharing;
-  };
+  if (!dag_.FindStage(first.stage)->reduces()) return {};
+  const RoomInTask fits{&dag_, first.stage};
   std::vector<int> followers =
       tasks_.TakeFollowers(first, std::max(expected_slots_, tasks_.slots()), fits);
   followers_given_ |= !followers.empty();

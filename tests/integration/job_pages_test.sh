@@ -1,0 +1,71 @@
+#!/bin/bash
+# A skewed join as its user sees it: on the command line, and in a real browser through the
+# ResourceManager's proxy, while it runs and from the history server.
+# TIMEOUT: 300 s
+. "$(dirname "$0")/../lib/cluster.sh"
+command -v chromium >/dev/null || skip_unless_required "no browser: apt-get install chromium"
+
+# Prints the document that the browser has built. It can reach nothing but this machine's loopback.
+browse() {
+  HOME=$scratch timeout $((90 * slowdown)) chromium --headless --no-sandbox --disable-gpu --disable-dev-shm-usage \
+    --disable-background-networking --no-proxy-server --host-resolver-rules='MAP * ~NOTFOUND, EXCLUDE 127.0.*' \
+    --user-data-dir="$scratch/browser" --dump-dom "$1" 2>>"$scratch/browser.log"
+}
+
+fetch() {
+  python3 -c 'import http.client, sys
+_, _, server, path = sys.argv[1].split("/", 3)
+connection = http.client.HTTPConnection(server, timeout=60)
+connection.request("GET", "/" + path)
+sys.stdout.buffer.write(connection.getresponse().read())' "$1"
+}
+
+says() { [[ $(fetch "$1") == *"$2"* ]]; }
+
+# A running job's page loads itself again, which may fall on the moment at which it is printed.
+browse_whole() { page=$(browse "$1") && [[ $page == *"<h2>Counters"* ]]; }
+
+expect_diagnosis() {  # PAGE STATE
+  local part
+  for part in "$2" "the hot key is" "&lt;i&gt;guest&lt;/i&gt;" "Use SaltedJoin" "The slowest part is" \
+    'class="edge bad"' 'aria-label="time line"' 'aria-label="partition sizes"' "Cached partitions"; do
+    expect_contains "$1" "$part"
+  done
+  [[ $1 != *"<i>"* && $1 != *"<script"* && $1 != *"src="* ]] || fail "foreign markup in: $1"
+}
+
+start_cluster --workers 2
+join=$TUSK_BIN/../tests/skewed_join
+started=()
+stop_started() { kill "${started[@]}" 2>/dev/null; }
+at_finish+=(stop_started)
+
+tusk job run -D tusk.job.mode=memory -D 'mapreduce.job.name=<i>clicks' "$join" 8 "$scratch/go" >"$scratch/said" 2>&1 &
+started=($!)
+eventually 60 grep -q "joined 500000" "$scratch/said"
+eventually 30 grep -Eq "skewed: partition [0-7] of 8 holds [89][0-9] %.*the hot key is .?<i>guest" "$scratch/said"
+url=$(sed -n 's/^The url to track the job: //p' "$scratch/said")
+eventually 120 browse_whole "$url"
+expect_diagnosis "$page" RUNNING
+
+touch "$scratch/go"
+wait "${started[0]}"
+eventually 30 says "$url" "<code>mapred historyserver</code>"
+mapred historyserver >"$scratch/history.log" 2>&1 &
+started=($!)
+eventually 30 says "$url" SUCCEEDED
+expect_diagnosis "$(browse "$url")" SUCCEEDED
+
+# In disk mode, and with so many partitions that they share tasks.
+said=$(tusk job run -D tusk.job.page.file="$scratch/saved.html" "$join" 2000 "$scratch/go" 2>&1)
+expect_contains "$said" "joined 500000"
+expect_diagnosis "$(cat "$scratch/saved.html")" "disk mode"
+expect_contains "$(cat "$scratch/saved.html")" PARTITIONS_THAT_SHARED_A_TASK
+
+history=http://$(conf_value mapreduce.jobhistory.webapp.address)/
+eventually 30 says "$history" "_0002</a>"
+style_of() { fetch "$1" | sed -n '/<style>/,/<\/style>/p'; }
+expect_contains "$(style_of "$url")" "font:"
+for other in "$history" "${url%proxy/*}" "http://$(conf_value dfs.namenode.http-address)/"; do
+  expect_equal "$(style_of "$other")" "$(style_of "$url")" "the style sheet of $other"
+done
