@@ -86,7 +86,7 @@ refused "subprocess failed with code 3" $streaming -mapper 'sh -c "echo it is al
 expect_contains "$(cat "$scratch/said")" "it is all wrong"
 refused 'Cannot run program "no-such-program"' $streaming -mapper no-such-program -reducer NONE
 refused_at_once "File: $scratch/none does not exist" $streaming -mapper cat -reducer cat -file "$scratch/none"
-for flag in -inputreader -mapdebug -lazyOutput; do
+for flag in -inputreader -mapdebug; do
   refused_at_once "$flag is not supported yet by tusk mapred streaming" $streaming -mapper cat -reducer cat $flag x
 done
 refused_at_once "=org.apache.hadoop.mapred.SequenceFileAsBinaryInputFormat is not supported" \
