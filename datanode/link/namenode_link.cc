@@ -12,7 +12,7 @@ namespace {
 constexpr Duration kFirstBackOff = std::chrono::milliseconds(100);
 constexpr Duration kMaxBackOff = std::chrono::seconds(1);
 constexpr Duration kFullRetry = std::chrono::milliseconds(20);  // the stream's queue is full
-constexpr Duration kRefusedPause = std::chrono::seconds(30);
+constexpr Duration kMaxRefusedPause = std::chrono::seconds(30);
 constexpr size_t kEventsPerMessage = 2000;
 constexpr size_t kMaxMessages = 10'000;  // that wait for the link
 
@@ -122,6 +122,7 @@ void NamenodeLink::OnClosed(const GrpcStreamPtr& stream, const Status& status) {
     if (stopped_ || stream_ != stream) return;
     stream_.reset();
     was_registered = std::exchange(registered_, false);
+    if (!std::exchange(refused_, false)) refused_pause_ = Duration(0);
     chunks_.clear();
     log = was_registered || !unreachable_logged_;
     unreachable_logged_ = true;
@@ -222,7 +223,9 @@ void NamenodeLink::OnRefused(const GrpcStreamPtr& stream, const std::string& why
   LOG_ERROR("registration refused namenode={} reason={}", name_, why);
   {
     MutexLock lock(mu_);
-    back_off_ = kRefusedPause;
+    // A NameNode that was started by mistake is soon replaced by the right one, which needs us.
+    back_off_ = refused_pause_ = std::clamp(2 * refused_pause_, kMaxBackOff, kMaxRefusedPause);
+    refused_ = true;
     unreachable_logged_ = true;
   }
   deps_.on_refused(why);

@@ -2,7 +2,7 @@
 // acknowledgements and commands downwards. Dialled again, with back-off, whenever it breaks.
 //
 //   dialling --Registration--> waiting --Accepted--> up: events at once, heartbeats, report chunks
-//      ^                          \--Refused--> on_refused; dialled again after half a minute
+//      ^                          \--Refused--> on_refused; dialled again after 1 s .. 30 s
 //      \------- broken: back-off 100 ms .. 1 s --------/
 //
 // Each NameNode has a session of its own and is told everything, whatever its epoch; whose orders
@@ -102,6 +102,8 @@ class NamenodeLink {
   std::optional<Status> closed_early_ GUARDED_BY(mu_);
   bool registered_ GUARDED_BY(mu_) = false;
   Duration back_off_ GUARDED_BY(mu_) = std::chrono::milliseconds(100);
+  Duration refused_pause_ GUARDED_BY(mu_){0};  // grows with each refusal
+  bool refused_ GUARDED_BY(mu_) = false;       // on the stream that we have
   bool pumping_ GUARDED_BY(mu_) = false;
   bool pump_again_ GUARDED_BY(mu_) = false;
   bool heartbeat_due_ GUARDED_BY(mu_) = false;

@@ -267,11 +267,14 @@ TEST_F(NamenodeLinkTest, AFullReportIsFollowedByTheMarkOfTheEpoch) {
   EXPECT_GT(mark.number, at_event);
 }
 
-TEST_F(NamenodeLinkTest, ARefusalForGoodIsToldToTheProcess) {
+TEST_F(NamenodeLinkTest, ARefusalIsToldToTheProcessAndTheAddressIsSoonTriedAgain) {
   session_->link->Start();
   session_->namenode.Hear<DatanodeRegistration>();
   session_->namenode.Say(RegistrationRefused{"belongs to CID-other", true});
   EXPECT_THAT(refused_.Pop().value_or(""), testing::HasSubstr("belongs to CID-other"));
+  const TimePoint refused = Clock::Real()->Now();
+  session_->namenode.Hear<DatanodeRegistration>();
+  EXPECT_LT(Clock::Real()->Now() - refused, 20s);
 }
 
 TEST_F(NamenodeLinkTest, ANamenodeOfAnotherClusterIsNotObeyed) {
