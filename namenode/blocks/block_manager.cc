@@ -503,8 +503,7 @@ void BlockManager::Round() {
 // It begins when the DataNodes known before the start have reported or died.
 bool BlockManager::RedundancyBegunLocked() {
   if (work_.begun() || !active_ || safe_mode_.on()) return work_.begun();
-  const DatanodeCounts counts = datanodes_->Counts();
-  if (counts.expected > 0 || counts.unreported > 0) return false;
+  if (AwaitsReports()) return false;
   work_.Begin();
   return true;
 }
@@ -569,6 +568,25 @@ void BlockManager::LeaveSafeMode() {
     in_safe_mode_.store(false, std::memory_order_release);
   }
   Kick();
+}
+
+bool BlockManager::AwaitsReports() const {
+  const DatanodeCounts counts = datanodes_->Counts();
+  return counts.expected > 0 || counts.unreported > 0;
+}
+
+Status BlockManager::CheckHearsDatanodes() const {
+  if (options_.safe_mode_threshold <= 0) return Status::Ok();  // the operator waits for nobody
+  MutexLock lock(mu_);
+  const DatanodeCounts counts = datanodes_->Counts();
+  const int32_t reported = counts.live - counts.unreported;
+  const bool awaits = AwaitsReports();
+  const bool lacks_blocks = replicas_.available() < replicas_.complete();
+  const bool missed = reported == 0 ? awaits || lacks_blocks : awaits && lacks_blocks;
+  if (!missed) return Status::Ok();
+  return UnavailableError("Only " + std::to_string(reported) + " of " +
+                          std::to_string(counts.live + counts.expected + counts.dead) +
+                          " DataNodes have reported to this NameNode: wait, or see their logs.");
 }
 
 }  // namespace tusk::namenode

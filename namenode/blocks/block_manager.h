@@ -174,6 +174,12 @@ class BlockManager {
   bool InManualSafeMode() const EXCLUDES(mu_);
   void EnterSafeMode() EXCLUDES(mu_);  // manual: stays until LeaveSafeMode
   void LeaveSafeMode() EXCLUDES(mu_);
+  // Whether a DataNode that belongs to the cluster, and does not count as dead, has yet to report.
+  bool AwaitsReports() const;
+  // Fails while clients would miss DataNodes that we have not heard: none has reported, or some are
+  // awaited and a block has no known replica. Safe mode does not tell that: its threshold is rounded
+  // down, and on a standby it may have ended before the first block was written.
+  Status CheckHearsDatanodes() const EXCLUDES(mu_);
 
   // ---- looking ---------------------------------------------------------------------------------
 

@@ -32,6 +32,7 @@ class HaNamesystem : public OneThreadNamesystem {
     role_ = std::make_unique<HaRole>(HaRole::Dependencies{
         .journal = journal_.get(),
         .namesystem = ns_.get(),
+        .blocks = blocks_.get(),
         .clock = &clock_,
         .timer = &timer_,
         .executor = &executor_,
@@ -44,8 +45,7 @@ class HaNamesystem : public OneThreadNamesystem {
         .on_standby = [this] { blocks_->Follow(); },
         .on_unconfirmed = [] {},
         .on_failure = [this](Status status) { fatal_ = std::move(status); },
-        .ask_others = [](const std::function<void(bool)>& answer) { answer(false); },
-        .is_ready = [] { return true; }});
+        .ask_others = [](const std::function<void(bool)>& answer) { answer(false); }});
     role_->Start();
     return starts_active_ ? BecomeActive() : Status::Ok();
   }

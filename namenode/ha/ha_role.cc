@@ -51,13 +51,22 @@ void HaRole::Stop() {
   guard_.Stop();
 }
 
+Status HaRole::CheckReady() const {
+  const Namesystem& namesystem = *deps_.namesystem;
+  if (!caught_up_) return Refusal("The NameNode has not read the shared edit log to its end yet.");
+  if (namesystem.InSafeMode() && !namesystem.InManualSafeMode()) {
+    return Refusal("The NameNode is in safemode. " + namesystem.SafeModeTip());
+  }
+  return deps_.blocks->CheckHearsDatanodes();
+}
+
 // ---- what changes by itself --------------------------------------------------------------------
 
 void HaRole::Look() {
   if (active()) return LookAfterTurn();
   if (phase_ == Phase::kLeaving) return LookAfterLeaving();
   if (deps_.namesystem->last_txid() > resigned_at_) no_candidate_until_ = TimePoint();
-  if (phase_ == Phase::kStandby && deps_.journal->turns_last() && caught_up() &&
+  if (phase_ == Phase::kStandby && deps_.journal->turns_last() && caught_up_ &&
       deps_.clock->Now() >= no_candidate_until_ && !SomebodyElseShouldLead()) {
     Ask(nullptr);
   }
@@ -103,7 +112,7 @@ void HaRole::WhenConfirmed(std::function<void()> work) {
 
 // Whether to leave the turn to others because we are not ready, and one of them may be.
 bool HaRole::SomebodyElseShouldLead() {
-  if (deps_.is_ready()) return false;
+  if (CheckReady().ok()) return false;
   if (!std::exchange(asking_, true)) {
     deps_.ask_others(Then<bool>(deps_.executor, guard_, [this](bool active) {
       asking_ = false;

@@ -36,6 +36,7 @@
 #include "common/base/status.h"
 #include "common/concurrent/executor.h"
 #include "common/concurrent/timer.h"
+#include "namenode/blocks/block_manager.h"
 #include "namenode/edits/journal.h"
 #include "namenode/ha/log_follower.h"
 #include "namenode/ha/standby_calls.h"
@@ -50,6 +51,7 @@ class HaRole {
   struct Dependencies {
     Journal* journal = nullptr;
     Namesystem* namesystem = nullptr;
+    BlockManager* blocks = nullptr;
     const Clock* clock = nullptr;
     Timer* timer = nullptr;
     Executor* executor = nullptr;
@@ -65,10 +67,6 @@ class HaRole {
     // The process is to end. kDataLoss: the shared log cannot be followed from where we stand.
     std::function<void(Status)> on_failure;
     StandbyCalls::AskOthers ask_others;
-    // Whether a standby could do an active one's work now. It asks for a turn by itself then, if
-    // that harms no living active (Journal::turns_last). One that is not ready does so only when
-    // nobody has been active for a while.
-    std::function<bool()> is_ready;
   };
 
   explicit HaRole(Dependencies dependencies);
@@ -86,8 +84,10 @@ class HaRole {
     const Phase phase = phase_.load(std::memory_order_acquire);
     return (phase == Phase::kActive || phase == Phase::kLeaving) && deps_.journal->HoldsLease();
   }
-  // Has read the log to its end since it last began to follow.
-  bool caught_up() const { return caught_up_.load(); }
+  // Ok when a standby could do an active one's work now; else what it lacks. It asks for a turn by
+  // itself then, if that harms no living active (Journal::turns_last). One that is not ready does so
+  // only when nobody has been active for a while.
+  Status CheckReady() const;
 
   // `done`: Ok once we are; also when we were before. kServiceFailed says why not. Null: nobody asks.
   void BecomeActive(Done done);
@@ -133,8 +133,8 @@ class HaRole {
 
   const Dependencies deps_;
   std::atomic<Phase> phase_{Phase::kStandby};
-  std::atomic<bool> caught_up_{false};
-  std::atomic<bool> proving_{false};  // that the log is still ours
+  std::atomic<bool> caught_up_{false};  // with the log, since it last began to follow
+  std::atomic<bool> proving_{false};    // that the log is still ours
   StandbyCalls calls_;
   LogFollower follower_;
   TimerHandle timer_;

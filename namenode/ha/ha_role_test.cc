@@ -47,7 +47,7 @@ TEST_F(HaRoleTest, AStandbyAppliesWhatTheActiveLogs) {
   b_.CatchUp();
   EXPECT_EQ(a_.Dump(), b_.Dump());
   EXPECT_EQ(a_.ns_->Counts().last_txid, b_.ns_->Counts().last_txid);
-  EXPECT_TRUE(b_.role_->caught_up());
+  EXPECT_OK(b_.role_->CheckReady());
   EXPECT_FALSE(b_.role_->active());
 }
 
@@ -159,6 +159,33 @@ TEST_F(HaRoleTest, AStandbyWritesItsOwnImageAndStartsFromIt) {
   ASSERT_OK(b_.ns_->LoadImage());
   EXPECT_EQ(b_.ns_->last_txid(), imaged);
   EXPECT_EQ(a_.Dump(), b_.Dump());
+}
+
+TEST_F(HaRoleTest, AStandbyIsReadyOnceTheDatanodesThatClientsNeedHaveReported) {
+  a_.AddDatanode("dn2");
+  a_.AddDatanode("dn3");
+  const ExtendedBlock block = a_.WriteFile("/f", "dn2");
+  a_.Settle();
+  b_.End();
+  ASSERT_OK(b_.TryStart());
+  b_.CatchUp();
+  ASSERT_FALSE(b_.ns_->InSafeMode());  // 99.9 % of one block are none
+  EXPECT_THAT(b_.role_->CheckReady().message(), testing::HasSubstr("0 of 3 DataNodes"));
+  b_.AddDatanode("dn1");
+  EXPECT_THAT(b_.role_->CheckReady().message(), testing::HasSubstr("1 of 3 DataNodes"));
+  b_.AddDatanode("dn2", {{block.block}});
+  EXPECT_OK(b_.role_->CheckReady());
+}
+
+TEST_F(HaRoleTest, OneThatTakesOverBeforeItsDatanodesHaveReportedHasReadersAskAgain) {
+  a_.WriteFile("/f", "dn1");
+  a_.Settle();
+  b_.End();
+  ASSERT_OK(b_.TryStart());
+  HandOver();
+  EXPECT_THAT(b_.ns_->GetBlockLocations(b_.Super(), "/f", 0, 1), HasReason(Reason::kRetriable));
+  b_.AddDatanode("dn1");  // without the replica: now it is known to be lost
+  EXPECT_OK(b_.ns_->GetBlockLocations(b_.Super(), "/f", 0, 1));
 }
 
 TEST_F(HaRoleTest, RolesChangeToAndFro) {

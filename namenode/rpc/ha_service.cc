@@ -49,10 +49,11 @@ Status GetStatus(const HaRole* role, const Namesystem& namesystem,
   if (role == nullptr) return NotEnabled();
   out->set_state(role->leads() ? ACTIVE : STANDBY);
   std::string missing;
-  if (!role->active() && !role->caught_up()) {
-    missing = "The NameNode has not read the shared edit log to its end yet.";
-  } else if (!role->active() && namesystem.InSafeMode()) {
-    missing = "The NameNode is in safemode. " + namesystem.SafeModeTip();
+  if (!role->active()) {
+    // As in Hadoop, the operator's safe mode stands in the way of a planned change.
+    missing = namesystem.InManualSafeMode()
+                  ? "The NameNode is in safemode. " + namesystem.SafeModeTip()
+                  : role->CheckReady().message();
   }
   out->set_readytobecomeactive(missing.empty());
   if (!missing.empty()) out->set_notreadyreason(missing);

@@ -254,6 +254,7 @@ class NamenodeServer::Parts final : public LogGate {
     role_ = std::make_unique<HaRole>(HaRole::Dependencies{
         .journal = journal_.get(),
         .namesystem = namesystem_.get(),
+        .blocks = blocks_.get(),
         .clock = clock_,
         .timer = &timer_,
         .executor = &role_pool_,
@@ -268,9 +269,7 @@ class NamenodeServer::Parts final : public LogGate {
         .on_unconfirmed = [this] { gate_->RefuseAll(); },
         .on_failure = FatalOr(BeginAgainWithAnothersImage),
         .ask_others =
-            [this](std::function<void(bool)> answer) { others_->AskActive(std::move(answer)); },
-        .is_ready =
-            [this] { return !namesystem_->InSafeMode() || namesystem_->InManualSafeMode(); }});
+            [this](std::function<void(bool)> answer) { others_->AskActive(std::move(answer)); }});
   }
 
   // A copy is older than what DataNodes have, most likely. Where it is not, ids are skipped and

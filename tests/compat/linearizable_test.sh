@@ -36,7 +36,6 @@ stands_still() {
   other_takes_over "$1"
   signal "node$1" CONT namenode
 }
-hands_over() { client tusk haadmin -failover "nn$1" "nn$((3 - $1))" >/dev/null; }
 is_cut_off() {
   cut_off "node$1"
   other_takes_over "$1"

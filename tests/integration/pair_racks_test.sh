@@ -26,7 +26,7 @@ is_whole() {
 settles_with() { eventually $patience has_live_workers "$1"; eventually $patience is_whole; echo "$SECONDS s: $2"; }
 change_active() {
   eventually 30 both_are_ready
-  client tusk haadmin -failover "nn$(active)" "nn$((3 - $(active)))"
+  hands_over "$(active)"
 }
 for k in $(seq 10); do content "$k" | client tusk dfs -put - "/file$k"; done
 settles_with 6 "written"

@@ -12,6 +12,8 @@ is_active() { [ "$(client tusk haadmin -getServiceState "nn$1" 2>/dev/null)" = a
 # Prints 1 or 2.
 active() { if is_active 1; then echo 1; elif is_active 2; then echo 2; else return 1; fi; }
 both_are_ready() { active && [ "$(client tusk dfsadmin -safemode get | grep -c OFF)" = 2 ]; }
+# From nn$1 to the other, which refuses until its DataNodes have reported.
+hands_over() { eventually 20 client tusk haadmin -failover "nn$1" "nn$((3 - $1))"; }
 has_live_workers() { [[ $(client tusk dfsadmin -report -live) = *"Live datanodes ($1)"* ]]; }
 # A host has its own processes, so the name finds the one that the test has started there.
 signal() { on "$1" pkill "-$2" -x "tusk-$3"; }  # HOST SIGNAL DAEMON

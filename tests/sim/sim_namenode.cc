@@ -131,6 +131,7 @@ void SimNamenode::Start() {
   life.role = std::make_unique<HaRole>(HaRole::Dependencies{
       .journal = life.journal.get(),
       .namesystem = life.namesystem.get(),
+      .blocks = life.blocks.get(),
       .clock = &clock_,
       .timer = &timer_,
       .executor = &life.executor,
@@ -145,8 +146,7 @@ void SimNamenode::Start() {
             AskOther([answer](const StatusOr<namenode::Standing>& other) {
               answer(other.ok() && other->leads);
             });
-          },
-      .is_ready = [this] { return !life_->namesystem->InSafeMode(); }});
+          }});
   life.peers = std::make_unique<namenode::PeerWatch>(namenode::PeerWatch::Dependencies{
       .others = {[this](const auto& answer) { AskOther(answer); }},
       .role = life.role.get(),

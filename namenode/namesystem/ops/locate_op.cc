@@ -1,4 +1,6 @@
 // getBlockLocations: where a file's bytes lie. Reading sets the access time, in steps of hours.
+#include <algorithm>
+
 #include "namenode/namesystem/namesystem.h"
 #include "proto/tusk/edits.pb.h"
 
@@ -35,13 +37,20 @@ StatusOr<LocatedBlocks> Namesystem::GetBlockLocations(const Caller& caller, cons
     atime_ms = file.atime_ms;
   }
   LocatedBlocks located = Locate(caller, blocks, offset, length);
-  if (blocks_->InSafeMode()) {
-    for (const LocatedBlock& block : located.blocks) {
-      if (!block.locations.empty()) continue;
-      return CheckNotInSafeMode("Zero blocklocations for " + path);
-    }
-  } else if (options_.access_time_precision > Duration(0) && !LowOnRoom() &&
-             NowMs() - ToMillis(options_.access_time_precision) > atime_ms) {
+  const bool unplaced = std::ranges::any_of(
+      located.blocks, [](const LocatedBlock& block) { return block.locations.empty(); });
+  if (unplaced && blocks_->InSafeMode()) {
+    RETURN_IF_ERROR(CheckNotInSafeMode("Zero blocklocations for " + path));
+  }
+  // A NameNode that had to take over early does not know yet whether the block is lost.
+  if (unplaced && shares_log_ && blocks_->AwaitsReports()) {
+    return UnavailableError(
+        "Zero blocklocations for " + path +
+            ". Not all DataNodes have reported to this NameNode yet: try again.",
+        Reason::kRetriable);
+  }
+  if (!InSafeMode() && options_.access_time_precision > Duration(0) &&
+      NowMs() - ToMillis(options_.access_time_precision) > atime_ms) {
     UpdateAccessTime(id);
   }
   return located;
