@@ -39,7 +39,7 @@ void BlockManager::Activate() {
   BlockEffects effects;
   {
     MutexLock lock(mu_);
-    active_ = counting_ = true;
+    gives_orders_ = counting_ = true;
     CheckSafeModeLocked(&effects);
   }
   BeginRounds(std::move(effects));
@@ -50,7 +50,7 @@ void BlockManager::Follow() {
   BlockEffects effects;
   {
     MutexLock lock(mu_);
-    if (std::exchange(active_, false)) RestLocked(&full_reports);
+    if (std::exchange(gives_orders_, false)) RestLocked(&full_reports);
     counting_ = true;
     CheckSafeModeLocked(&effects);
   }
@@ -111,7 +111,7 @@ void BlockManager::ApplyLocked(const BlockAdded& added, Due* /*due*/) {
   replicas_.Add(added.block, added.file, added.replication, BlockState::kUnderConstruction);
   SetExpectedLocked(added.block.id, added.pipeline);
   // Who reads the log has mostly heard of the replicas already, and would keep their room for ever.
-  if (!active_) return;
+  if (!gives_orders_) return;
   for (const ExpectedReplica& replica : replicas_.PipelineOf(added.block.id)->replicas) {
     datanodes_->Schedule(replica.node, added.block.id);
   }
@@ -150,7 +150,7 @@ void BlockManager::ApplyLocked(const RecoveryBegun& begun, Due* due) {
   UnderConstruction& pipeline = *replicas_.PipelineOf(begun.block);
   pipeline.recovery_id = begun.recovery_id;
   pipeline.primary = kNoNode;
-  if (active_) CommandRecoveryLocked(replicas_[index].block, &pipeline, &due->commands);
+  if (gives_orders_) CommandRecoveryLocked(replicas_[index].block, &pipeline, &due->commands);
 }
 
 void BlockManager::ApplyLocked(const BlockSynchronized& synchronized, Due* /*due*/) {
@@ -162,7 +162,7 @@ void BlockManager::ApplyLocked(const BlockSynchronized& synchronized, Due* /*due
   pipeline.primary = kNoNode;
   SetExpectedLocked(synchronized.block.id, synchronized.replicas);
   // Only the active has just heard it from the DataNodes. For who reads the log it may be long ago.
-  if (!active_) return;
+  if (!gives_orders_) return;
   for (ExpectedReplica& replica : pipeline.replicas) {
     replica.reported = true;
     replica.state = ReplicaState::kFinalized;
@@ -176,7 +176,7 @@ void BlockManager::ApplyLocked(const BlocksRemoved& removed, Due* due) {
     const RecordIndex index = replicas_.Find(block);
     if (index != kNoIndex) RemoveLocked(index);
   }
-  due->round = active_;
+  due->round = gives_orders_;
 }
 
 void BlockManager::ApplyLocked(const ReplicationChanged& changed, Due* due) {
@@ -265,7 +265,7 @@ void BlockManager::SetExpectedLocked(BlockId block, const std::vector<PipelineNo
   for (const ExpectedReplica& known : before) {
     if (pipeline->Of(known.node) != nullptr) continue;
     // Who reads the log may have heard already of a copy that was made long after this edit.
-    if (!active_ && known.finalized() &&
+    if (!gives_orders_ && known.finalized() &&
         known.generation_stamp >= replicas_[replicas_.Find(block)].block.generation_stamp) {
       pipeline->replicas.push_back(known);
       continue;
@@ -296,7 +296,7 @@ void BlockManager::CommitLocked(RecordIndex index) {
     }
     awaited.push_back({replica.node, replica.storage});
   }
-  if (active_) work_.copies().Await(block.id, awaited, clock_->Now());
+  if (gives_orders_) work_.copies().Await(block.id, awaited, clock_->Now());
   for (const ExpectedReplica& replica : replicas) {
     if (!replica.reported || replica.storage == kNoIndex) continue;
     if (replica.generation_stamp < block.generation_stamp) {
@@ -335,7 +335,7 @@ void BlockManager::ReopenLocked(RecordIndex index) {
     if (mark != nullptr) {
       // An append that keeps the generation stamp may have been reported ahead of its edit: the
       // replica is longer than the block was.
-      if (active_ || !mark->as_reported.has_value() ||
+      if (gives_orders_ || !mark->as_reported.has_value() ||
           mark->as_reported->num_bytes <= known.num_bytes) {
         continue;
       }
@@ -492,7 +492,7 @@ void BlockManager::Round() {
       more = work_.scanning();
       if (!safe_mode_.on()) work_.PlanCopies(&commands);
     }
-    if (active_ && !safe_mode_.on()) work_.PlanDeletions(&commands);
+    if (gives_orders_ && !safe_mode_.on()) work_.PlanDeletions(&commands);
   }
   if (!effects.empty()) effects_(std::move(effects));
   SendWhenSynced(std::move(commands));
@@ -502,7 +502,7 @@ void BlockManager::Round() {
 
 // It begins when the DataNodes known before the start have reported or died.
 bool BlockManager::RedundancyBegunLocked() {
-  if (work_.begun() || !active_ || safe_mode_.on()) return work_.begun();
+  if (work_.begun() || !gives_orders_ || safe_mode_.on()) return work_.begun();
   if (AwaitsReports()) return false;
   work_.Begin();
   return true;

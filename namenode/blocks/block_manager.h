@@ -302,8 +302,8 @@ class BlockManager {
   Block newer_told_
       GUARDED_BY(mu_);  // up to what the namesystem knows of replicas that are too new
   SafeMode safe_mode_ GUARDED_BY(mu_);
-  bool active_ GUARDED_BY(mu_) = false;    // orders are given
-  bool counting_ GUARDED_BY(mu_) = false;  // all blocks are known: safe mode may end
+  bool gives_orders_ GUARDED_BY(mu_) = false;  // from Activate to Follow
+  bool counting_ GUARDED_BY(mu_) = false;      // all blocks are known: safe mode may end
 
   TimerHandle round_timer_;
   WorkGuard guard_;  // last: work on the executor ends first

@@ -213,8 +213,8 @@ uint64_t BlockManager::Receive(const std::string& uuid, const ReplicaEvents& eve
       freed = freed || event.type == ReplicaEventType::kReceived;
     }
     // A copy that has arrived makes room for the next, and may be one too many.
-    freed =
-        active_ && ((freed && work_.needed().low_redundancy() > 0) || work_.deletions().HasWork());
+    freed = gives_orders_ &&
+            ((freed && work_.needed().low_redundancy() > 0) || work_.deletions().HasWork());
     taken = reports.last_event();
     TellOfNewerLocked(effects);
     CheckSafeModeLocked(effects);
@@ -384,7 +384,7 @@ void BlockManager::RemoveReplicaLocked(RecordIndex index, StorageIndex storage) 
 // While only this NameNode writes the log, DataNodes cannot be ahead of it.
 void BlockManager::TellOfNewerLocked(BlockEffects* effects) {
   const Block& newest = early_.newest();
-  if (!active_ || !early_.IsEarly(newest) ||
+  if (!gives_orders_ || !early_.IsEarly(newest) ||
       (newest.id <= newer_told_.id && newest.generation_stamp <= newer_told_.generation_stamp)) {
     return;
   }

@@ -37,12 +37,7 @@ class HaNamesystem : public OneThreadNamesystem {
         .timer = &timer_,
         .executor = &executor_,
         .newest_epoch_known = [this] { return newest_epoch_known_; },
-        .on_active =
-            [this](uint64_t epoch) {
-              blocks_->SetEpoch(epoch);
-              blocks_->Activate();
-            },
-        .on_standby = [this] { blocks_->Follow(); },
+        .announce_turn = [](uint64_t) {},
         .on_unconfirmed = [] {},
         .on_failure = [this](Status status) { fatal_ = std::move(status); },
         .ask_others = [](const std::function<void(bool)>& answer) { answer(false); }});

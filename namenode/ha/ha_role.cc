@@ -22,7 +22,8 @@ Status Refusal(const std::string& why) {
 
 HaRole::HaRole(Dependencies dependencies)
     : deps_(std::move(dependencies)),
-      calls_(deps_.ask_others, deps_.clock, deps_.timer, deps_.executor),
+      calls_([this] { return state(); }, deps_.ask_others, deps_.clock, deps_.timer,
+             deps_.executor),
       follower_({.journal = deps_.journal,
                  .namesystem = deps_.namesystem,
                  .clock = deps_.clock,
@@ -33,7 +34,7 @@ HaRole::HaRole(Dependencies dependencies)
                        LOG_INFO("the shared edit log is caught up last_txid={}",
                                 deps_.namesystem->last_txid());
                        caught_up_ = true;
-                       deps_.on_standby();
+                       deps_.blocks->Follow();
                      },
                  .on_failure = deps_.on_failure}) {}
 
@@ -51,6 +52,13 @@ void HaRole::Stop() {
   guard_.Stop();
 }
 
+RoleState HaRole::state() const {
+  const Phase phase = phase_.load(std::memory_order_acquire);
+  if (phase != Phase::kActive && phase != Phase::kLeaving) return RoleState::kStandby;
+  if (!deps_.journal->HoldsLease()) return RoleState::kUnconfirmed;
+  return phase == Phase::kActive ? RoleState::kActive : RoleState::kLeaving;
+}
+
 Status HaRole::CheckReady() const {
   const Namesystem& namesystem = *deps_.namesystem;
   if (!caught_up_) return Refusal("The NameNode has not read the shared edit log to its end yet.");
@@ -63,7 +71,7 @@ Status HaRole::CheckReady() const {
 // ---- what changes by itself --------------------------------------------------------------------
 
 void HaRole::Look() {
-  if (active()) return LookAfterTurn();
+  if (phase_ == Phase::kActive) return LookAfterTurn();
   if (phase_ == Phase::kLeaving) return LookAfterLeaving();
   if (deps_.namesystem->last_txid() > resigned_at_) no_candidate_until_ = TimePoint();
   if (phase_ == Phase::kStandby && deps_.journal->turns_last() && caught_up_ &&
@@ -73,15 +81,13 @@ void HaRole::Look() {
 }
 
 void HaRole::LookAfterTurn() {
-  const bool confirmed = deps_.journal->HoldsLease();
-  if (confirmed != confirmed_) {
-    confirmed_ = confirmed;
-    calls_.SetActive(confirmed);
-    if (confirmed) LOG_INFO("active again epoch={}", deps_.namesystem->epoch());
-    if (!confirmed)
-      LOG_WARN("the edit log does not confirm that we are active: nobody is answered");
+  if (state() == RoleState::kActive) {
+    if (std::exchange(warned_, false)) LOG_INFO("active again epoch={}", deps_.namesystem->epoch());
+    return;
   }
-  if (confirmed) return;
+  if (!std::exchange(warned_, true)) {
+    LOG_WARN("the edit log does not confirm that we are active: nobody is answered");
+  }
   deps_.on_unconfirmed();
   // The next edit says whether it is somebody else's turn by now.
   if (!proving_.exchange(true)) deps_.namesystem->ProveTurn([this] { proving_ = false; });
@@ -89,7 +95,7 @@ void HaRole::LookAfterTurn() {
 
 // Our last edits may never become durable. Giving up fails them, and the process begins again.
 void HaRole::LookAfterLeaving() {
-  if (deps_.journal->HoldsLease()) return;
+  if (state() == RoleState::kLeaving) return;
   deps_.on_unconfirmed();
   deps_.journal->GiveUp();
 }
@@ -97,7 +103,7 @@ void HaRole::LookAfterLeaving() {
 void HaRole::WhenConfirmed(std::function<void()> work) {
   Namesystem* const namesystem = deps_.namesystem;
   const auto same_turn = [namesystem, epoch = namesystem->epoch()] {
-    return namesystem->writing() && namesystem->epoch() == epoch;
+    return namesystem->may_append() && namesystem->epoch() == epoch;
   };
   namesystem->WhenSynced(guard_.Wrap([=, this] {
     if (!same_turn()) return;
@@ -176,13 +182,15 @@ void HaRole::ReadRest(uint64_t epoch, TxId end) {
 
 void HaRole::BeginTurn(uint64_t epoch) {
   const auto begun = Then<Status>(deps_.executor, guard_, [this, epoch](const Status&) {
-    deps_.on_active(epoch);
-    confirmed_ = true;
+    deps_.blocks->SetEpoch(epoch);
+    deps_.announce_turn(epoch);
+    deps_.blocks->Activate();
+    warned_ = false;
     proving_ = false;
     last_trouble_.clear();
     phase_.store(Phase::kActive, std::memory_order_release);
     LOG_INFO("active epoch={} last_txid={}", epoch, deps_.namesystem->last_txid());
-    calls_.SetActive(true);
+    calls_.Look();
     AnswerAll(Status::Ok());
   });
   deps_.namesystem->BeginTurn(epoch, [begun] { begun(Status::Ok()); });
@@ -242,11 +250,10 @@ void HaRole::LeaveNextTurnToOthers() {
 void HaRole::EndTurn() {
   phase_ = Phase::kLeaving;
   LOG_INFO("becoming standby last_txid={}", deps_.namesystem->last_txid());
-  calls_.SetActive(false);
   const auto settled = Then<Status>(deps_.executor, guard_, [this](const Status&) {
     LeaveNextTurnToOthers();
     deps_.journal->GiveUp();
-    deps_.on_standby();
+    deps_.blocks->Follow();
     LOG_INFO("standby last_txid={}", deps_.namesystem->last_txid());
     Follow();
     AnswerAll(Status::Ok());
@@ -257,7 +264,7 @@ void HaRole::EndTurn() {
 // Either another NameNode has become active: then the journal refuses our next edit. Or the journal is
 // older than what DataNodes know, as when a copy was put back: then we take a turn above that.
 void HaRole::HearOfEpoch(uint64_t known) {
-  if (!active()) return;
+  if (phase_ != Phase::kActive) return;
   LOG_WARN("a DataNode has obeyed epoch {}, newer than ours ({}): is the log still ours?", known,
            deps_.namesystem->epoch());
   const auto proven = Then<Status>(deps_.executor, guard_, [this](const Status&) {

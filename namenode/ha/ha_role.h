@@ -19,6 +19,9 @@
 // clients on. It remains active all the same: when the journal is back and nobody else has been
 // there, everything goes on.
 //
+// Whoever wants to know the role asks state(). The namesystem (may_append) and the block manager
+// (gives_orders_) each keep a switch under their own lock, which only these steps turn.
+//
 // Owns:    the follower of the log, calls that wait for an active one. Borrows the rest; it outlives
 //          this.
 // Threads: thread-safe. Steps run on the executor, which has one thread and serves nobody else.
@@ -39,6 +42,7 @@
 #include "namenode/blocks/block_manager.h"
 #include "namenode/edits/journal.h"
 #include "namenode/ha/log_follower.h"
+#include "namenode/ha/role_state.h"
 #include "namenode/ha/standby_calls.h"
 #include "namenode/namesystem/namesystem.h"
 
@@ -57,10 +61,8 @@ class HaRole {
     Executor* executor = nullptr;
     // The highest epoch that a DataNode is known to have obeyed: ours has to be above it.
     std::function<uint64_t()> newest_epoch_known;
-    // Everything else that works only while we are active begins now, in this epoch.
-    std::function<void(uint64_t epoch)> on_active;
-    // It ends. Also called when a standby has read the log to its end.
-    std::function<void()> on_standby;
+    // DataNodes are to hear of our turn, before its first order.
+    std::function<void(uint64_t epoch)> announce_turn;
     // Again and again while we are active and the journal does not confirm it: answers that wait for
     // it are to leave as refusals.
     std::function<void()> on_unconfirmed;
@@ -75,15 +77,8 @@ class HaRole {
   void Start();
   void Stop();
 
-  bool active() const { return phase_.load(std::memory_order_acquire) == Phase::kActive; }
-  // The same for others to know: the journal confirms it, nobody else can be active.
-  bool leads() const { return active() && deps_.journal->HoldsLease(); }
-  // Whether an answer may leave that was computed while we were active: nobody else can have changed
-  // since then what it tells.
-  bool MayAnswer() const {
-    const Phase phase = phase_.load(std::memory_order_acquire);
-    return (phase == Phase::kActive || phase == Phase::kLeaving) && deps_.journal->HoldsLease();
-  }
+  // Takes no lock.
+  RoleState state() const;
   // Ok when a standby could do an active one's work now; else what it lacks. It asks for a turn by
   // itself then, if that harms no living active (Journal::turns_last). One that is not ready does so
   // only when nobody has been active for a while.
@@ -141,7 +136,7 @@ class HaRole {
 
   // The executor's alone.
   std::vector<Done> waiting_;     // for the step under way
-  bool confirmed_ = true;         // by the journal, at the last look; while active
+  bool warned_ = false;           // that the journal does not confirm us
   bool paused_ = false;           // the follower
   bool asking_ = false;           // whether somebody else is active
   TimePoint active_seen_;         // or when we started

@@ -48,7 +48,7 @@ TEST_F(HaRoleTest, AStandbyAppliesWhatTheActiveLogs) {
   EXPECT_EQ(a_.Dump(), b_.Dump());
   EXPECT_EQ(a_.ns_->Counts().last_txid, b_.ns_->Counts().last_txid);
   EXPECT_OK(b_.role_->CheckReady());
-  EXPECT_FALSE(b_.role_->active());
+  EXPECT_EQ(b_.role_->state(), RoleState::kStandby);
 }
 
 TEST_F(HaRoleTest, AStandbyTakesNoChanges) {
@@ -132,7 +132,7 @@ TEST_F(HaRoleTest, WhoeverIsShutOutHearsItWithItsNextEditAndAnswersNothing) {
 TEST_F(HaRoleTest, WithoutItsJournalAStandbyStaysOneAndFollowsOnceItIsBack) {
   b_.shared_journal_->CutOff(true);
   EXPECT_THAT(b_.BecomeActive(), HasReason(Reason::kServiceFailed));
-  EXPECT_FALSE(b_.role_->active());
+  EXPECT_EQ(b_.role_->state(), RoleState::kStandby);
   b_.shared_journal_->CutOff(false);
   ASSERT_OK(a_.ns_->Mkdirs(a_.Super(), "/d", {0755}, true));
   a_.Settle();
@@ -204,10 +204,10 @@ TEST_F(HaRoleTest, RolesChangeToAndFro) {
 }
 
 TEST_F(HaRoleTest, OneThatIsShutOutAnswersNoReadsAndHearsItWithoutAClientsHelp) {
-  EXPECT_TRUE(a_.role_->MayAnswer());
+  EXPECT_TRUE(MayAnswer(a_.role_->state()));
   ASSERT_OK(b_.BecomeActive());
-  EXPECT_FALSE(a_.role_->MayAnswer());
-  EXPECT_FALSE(a_.role_->leads());
+  EXPECT_FALSE(MayAnswer(a_.role_->state()));
+  EXPECT_EQ(a_.role_->state(), RoleState::kUnconfirmed);
   a_.Pass(seconds(1));
   EXPECT_THAT(a_.fatal_, HasReason(Reason::kFenced));
 }
@@ -224,19 +224,19 @@ TEST(HaRoleCandidateTest, AStandbyTakesOverWhenTheActiveIsGoneAndNotBefore) {
     ASSERT_OK(one->TryStart());
     pass(one, 3);
   }
-  EXPECT_TRUE(a.role_->active());
+  EXPECT_EQ(a.role_->state(), RoleState::kActive);
   pass(&b, 5);
-  EXPECT_FALSE(b.role_->active());
+  EXPECT_EQ(b.role_->state(), RoleState::kStandby);
   ASSERT_OK(a.BecomeStandby());  // by hand: it leaves the turn to the other
   pass(&a, 5);
-  EXPECT_FALSE(a.role_->active());
+  EXPECT_EQ(a.role_->state(), RoleState::kStandby);
   pass(&b, 3);
-  EXPECT_TRUE(b.role_->active());
+  EXPECT_EQ(b.role_->state(), RoleState::kActive);
   pass(&a, 1);
-  EXPECT_FALSE(a.role_->active());
+  EXPECT_EQ(a.role_->state(), RoleState::kStandby);
   b.End();
   pass(&a, 3);
-  EXPECT_TRUE(a.role_->active());
+  EXPECT_EQ(a.role_->state(), RoleState::kActive);
 }
 
 }  // namespace

@@ -29,7 +29,7 @@ Standing PeerWatch::Own() const {
   const Namesystem& namesystem = *deps_.namesystem;
   const NamesystemCounts counts = namesystem.Counts();
   return {.cluster_id = deps_.cluster_id,
-          .leads = deps_.role->leads(),
+          .leads = deps_.role->state() == RoleState::kActive,
           .epoch = namesystem.epoch(),
           .durable = counts.synced_txid,
           .imaged = counts.checkpoint_txid,
@@ -71,7 +71,8 @@ void PeerWatch::Take(Peer* peer, const StatusOr<Standing>& answer) {
     deps_.namesystem->EnterSafeMode();
   }
   const int ours = deps_.namesystem->live_datanodes();
-  const bool far_more = deps_.role->leads() && answer->live_datanodes > 2 * ours;
+  const bool far_more =
+      deps_.role->state() == RoleState::kActive && answer->live_datanodes > 2 * ours;
   peer->hears_far_more = far_more ? peer->hears_far_more + 1 : 0;
   if (peer->hears_far_more < kAnswersBeforeHandOver) return;
   LOG_WARN("a standby hears {} DataNodes, we hear {}: it is to take over", answer->live_datanodes,

@@ -71,9 +71,9 @@ TEST_F(PeerWatchTest, AnActiveThatHearsFarFewerDatanodesHandsOverThoughAThirdNam
   Start(/*active=*/true);
   first_->live_datanodes = 3;
   PassSeconds(2);
-  EXPECT_TRUE(own_.role_->active());
+  EXPECT_EQ(own_.role_->state(), RoleState::kActive);
   PassSeconds(6);
-  EXPECT_FALSE(own_.role_->active());
+  EXPECT_EQ(own_.role_->state(), RoleState::kStandby);
 }
 
 TEST_F(PeerWatchTest, AStandbyThatStartsJoinsTheOperatorsSafeModeOnce) {

@@ -12,8 +12,9 @@ constexpr Duration kLookInterval = std::chrono::milliseconds(50);
 
 }  // namespace
 
-StandbyCalls::StandbyCalls(AskOthers ask, const Clock* clock, Timer* timer, Executor* executor)
-    : ask_(std::move(ask)), clock_(clock), executor_(executor) {
+StandbyCalls::StandbyCalls(std::function<RoleState()> role, AskOthers ask, const Clock* clock,
+                           Timer* timer, Executor* executor)
+    : role_(std::move(role)), ask_(std::move(ask)), clock_(clock), executor_(executor) {
   timer_ = timer->Every(kLookInterval, [this] {
     Refuse(0);
     Look();
@@ -26,28 +27,25 @@ void StandbyCalls::Stop() {
 }
 
 void StandbyCalls::Wait(Go go) {
-  bool active = false;
   {
     MutexLock lock(mu_);
-    active = active_;
-    if (!active) calls_.push_back({next_number_++, clock_->Now() + kHoldLimit, std::move(go)});
+    calls_.push_back({next_number_++, clock_->Now() + kHoldLimit, std::move(go)});
   }
-  if (active) return go(true);
   Look();
 }
 
-void StandbyCalls::SetActive(bool active) {
+void StandbyCalls::RunAll() {
   std::vector<Call> calls;
   {
     MutexLock lock(mu_);
-    active_ = active;
-    if (active) calls.swap(calls_);
+    calls.swap(calls_);
   }
   for (const Call& call : calls) call.go(true);
 }
 
 // One question at a time; it counts for the calls that came before it was asked.
 void StandbyCalls::Look() {
+  if (role_() == RoleState::kActive) return RunAll();
   uint64_t asked_for = 0;
   {
     MutexLock lock(mu_);

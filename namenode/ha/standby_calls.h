@@ -17,6 +17,7 @@
 #include "common/concurrent/executor.h"
 #include "common/concurrent/mutex.h"
 #include "common/concurrent/timer.h"
+#include "namenode/ha/role_state.h"
 
 namespace tusk::namenode {
 
@@ -28,12 +29,14 @@ class StandbyCalls {
   // True: this NameNode is active by now, the call can run. False: it is to be refused.
   using Go = std::function<void(bool run)>;
 
-  StandbyCalls(AskOthers ask, const Clock* clock, Timer* timer, Executor* executor);
+  StandbyCalls(std::function<RoleState()> role, AskOthers ask, const Clock* clock, Timer* timer,
+               Executor* executor);
   ~StandbyCalls() { Stop(); }
 
   // `go` runs once, within some ten seconds.
   void Wait(Go go) EXCLUDES(mu_);
-  void SetActive(bool active) EXCLUDES(mu_);
+  // Sees whether held calls can go on. The timer does so too, but later.
+  void Look() EXCLUDES(mu_);
   void Stop();
 
  private:
@@ -43,16 +46,16 @@ class StandbyCalls {
     Go go;
   };
 
-  void Look() EXCLUDES(mu_);
+  void RunAll() EXCLUDES(mu_);
   // Refuses calls that have waited too long, and those before number `upto`.
   void Refuse(uint64_t upto) EXCLUDES(mu_);
 
+  const std::function<RoleState()> role_;
   const AskOthers ask_;
   const Clock* const clock_;
   Executor* const executor_;
 
   Mutex mu_;
-  bool active_ GUARDED_BY(mu_) = false;
   bool asking_ GUARDED_BY(mu_) = false;
   uint64_t next_number_ GUARDED_BY(mu_) = 0;
   std::vector<Call> calls_ GUARDED_BY(mu_);

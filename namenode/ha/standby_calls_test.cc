@@ -34,7 +34,9 @@ class StandbyCallsTest : public testing::Test {
   ManualExecutor executor_;
   std::function<void(bool)> question_;
   std::vector<std::string> went_;
-  StandbyCalls calls_{[this](std::function<void(bool)> answer) { question_ = std::move(answer); },
+  RoleState role_ = RoleState::kStandby;
+  StandbyCalls calls_{[this] { return role_; },
+                      [this](std::function<void(bool)> answer) { question_ = std::move(answer); },
                       &clock_, &timer_, &executor_};
 };
 
@@ -54,7 +56,8 @@ TEST_F(StandbyCallsTest, WhileNobodyIsActiveCallsWaitForWhoeverBecomesIt) {
   EXPECT_THAT(went_, IsEmpty());
   Pass(milliseconds(60));
   ASSERT_NE(question_, nullptr);  // asked again
-  calls_.SetActive(true);
+  role_ = RoleState::kActive;
+  calls_.Look();
   EXPECT_THAT(went_, ElementsAre("call runs"));
   Wait("later");
   EXPECT_THAT(went_, ElementsAre("call runs", "later runs"));

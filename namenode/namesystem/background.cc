@@ -81,7 +81,7 @@ void Namesystem::CheckpointIfDue() {
     WriterLock lock(mu_);
     cut = edit_log_->last_appended();
     checkpointer_->Cut(cut);
-    if (writing()) edit_log_->StartSegment();  // so that the edits before the cut can go
+    if (may_append()) edit_log_->StartSegment();  // so that the edits before the cut can go
   }
   cut_waits_ = true;
   const auto write = [this, savers = std::move(savers)] {

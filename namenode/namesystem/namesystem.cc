@@ -50,7 +50,7 @@ Status Namesystem::Load() {
   ASSIGN_OR_RETURN(const uint64_t epoch, Replay(&last));
   edit_log_->Follow(last);
   edit_log_->SetEpoch(epoch);
-  writing_ = true;
+  may_append_ = true;
   image_->Accept();
   LOG_INFO("namespace loaded inodes={} blocks={} image_txid={} last_txid={} seconds={:.3f}",
            state_.directory.size(), state_.directory.block_count(), tag.txid.value(), last.value(),

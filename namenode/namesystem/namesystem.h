@@ -102,8 +102,9 @@ class Namesystem {
   // The log is lost: writes all that was applied into the image, durable or not, as of edit `txid`
   // and with ids skipped. Waits. Afterwards the process has to start again from that image.
   Status SaveForNewLog(TxId txid) EXCLUDES(mu_);
-  // Whether it is our turn to write the log. Always so for one that has it for itself.
-  bool writing() const { return writing_.load(std::memory_order_acquire); }
+  // Whether edits may be appended: from BeginTurn to EndTurn, or from Load on. It does not say that
+  // this NameNode is active, which begins later and may end earlier (namenode/ha/role_state.h).
+  bool may_append() const { return may_append_.load(std::memory_order_acquire); }
   // The last edit that was applied.
   TxId last_txid() const { return edit_log_->last_appended(); }
 
@@ -375,7 +376,7 @@ class Namesystem {
   // What is held back may go. Nothing to do is no error.
   Status ReleaseReplicas() EXCLUDES(mu_);
   // Whether what DataNodes bring about is logged. Else it comes up again when that is so.
-  bool MayLog() const { return writing() && !LowOnRoom(); }
+  bool MayLog() const { return may_append() && !LowOnRoom(); }
   void CheckRoom() EXCLUDES(mu_);
 
   // Constant after construction.
@@ -401,7 +402,7 @@ class Namesystem {
   LeaseManager* const leases_;  // in state_; has a lock of its own, so what needs no mu_ uses this
   int left_out_ GUARDED_BY(mu_) = 0;  // logged edits that did not apply
 
-  std::atomic<bool> writing_{false};  // changes under mu_
+  std::atomic<bool> may_append_{false};  // changes under mu_
   HeldCalls held_;
   std::atomic<bool> freeing_{false};        // a round is posted or running
   std::atomic<bool> checkpointing_{false};  // likewise

@@ -29,7 +29,7 @@ Status Namesystem::LoadImage() {
 }
 
 Status Namesystem::Follow(const LoggedEdits& edits) {
-  CHECK(!writing()) << "edits of another NameNode in our own turn";
+  CHECK(!may_append()) << "edits of another NameNode in our own turn";
   if (edits.empty()) return Status::Ok();
   if (edits.txid(0).value() != last_txid().value() + 1) {
     return DataLossError("the edit log goes on with edit " + std::to_string(edits.txid(0).value()) +
@@ -56,7 +56,7 @@ void Namesystem::BeginTurn(uint64_t epoch, std::function<void()> begun) {
     WriterLock lock(mu_);
     edit_log_->SetEpoch(epoch);
     edit_log_->StartSegment();
-    writing_ = true;
+    may_append_ = true;
     LogNothing();
     first = edit_log_->last_appended();
   }
@@ -75,7 +75,7 @@ void Namesystem::LogNothing() {
 void Namesystem::ProveTurn(std::function<void()> proven) {
   {
     WriterLock lock(mu_);
-    if (!writing()) return;
+    if (!may_append()) return;
     LogNothing();
   }
   WhenSynced(std::move(proven));
@@ -84,7 +84,7 @@ void Namesystem::ProveTurn(std::function<void()> proven) {
 void Namesystem::EndTurn(std::function<void()> settled) {
   {
     WriterLock lock(mu_);  // whoever logs holds it: nothing comes behind this
-    writing_ = false;
+    may_append_ = false;
   }
   held_.WakeAll(HeldCalls::Wake::kTurnEnded);
   WhenSynced(std::move(settled));

@@ -74,7 +74,8 @@ void AddOnTheWay(const HaRole* role, RpcProtocol* protocol) {
         if (role == nullptr) {
           return FailedPreconditionError("HA for namenode is not enabled", Reason::kServiceFailed);
         }
-        out->set_state(role->leads() ? proto::ha::ACTIVE : proto::ha::STANDBY);
+        out->set_state(role->state() == RoleState::kActive ? proto::ha::ACTIVE
+                                                           : proto::ha::STANDBY);
         return Status::Ok();
       });
   // Without security there are no delegation tokens: the answer carries none.

@@ -47,9 +47,10 @@ void AddTransition(const char* method, HaRole* role, Namesystem* namesystem,
 Status GetStatus(const HaRole* role, const Namesystem& namesystem,
                  GetServiceStatusResponseProto* out) {
   if (role == nullptr) return NotEnabled();
-  out->set_state(role->leads() ? ACTIVE : STANDBY);
+  const RoleState state = role->state();
+  out->set_state(state == RoleState::kActive ? ACTIVE : STANDBY);
   std::string missing;
-  if (!role->active()) {
+  if (state == RoleState::kStandby) {
     // As in Hadoop, the operator's safe mode stands in the way of a planned change.
     missing = namesystem.InManualSafeMode()
                   ? "The NameNode is in safemode. " + namesystem.SafeModeTip()
@@ -85,7 +86,7 @@ RpcProtocol HaServiceProtocol(HaRole* role, Namesystem* namesystem) {
       "transitionToObserver", [=](RpcCall& call, const auto& in, auto*) -> Status {
         call.SkipReplyGate();
         RETURN_IF_ERROR(CheckRequest(role, *namesystem, call, in.reqinfo()));
-        return FailedPreconditionError(role->active()
+        return FailedPreconditionError(role->state() != RoleState::kStandby
                                            ? "Cannot transition from 'active' to 'observer'"
                                            : "observers are not supported yet",
                                        Reason::kServiceFailed);

@@ -74,7 +74,7 @@ void GuardByRole(HaRole* role, Executor* executor, RpcProtocol* protocol) {
     const bool sets_safe_mode = method.name == "setSafeMode";
     const Category usual = CategoryOf(method.name);
     return [=, run = method.handler](const std::shared_ptr<RpcCall>& call) {
-      if (role->leads()) return run(call);
+      if (role->state() == RoleState::kActive) return run(call);
       const Category category =
           sets_safe_mode ? CategoryOf(static_cast<const proto::hdfs::SetSafeModeRequestProto&>(
                                call->request()))

@@ -237,7 +237,8 @@ class NamenodeServer::Parts final : public LogGate {
   }
 
   Status BeginAgainAt(TxId txid) {
-    if (role_->leads()) return FailedPreconditionError("it is active, so its edit log works");
+    if (role_->state() == RoleState::kActive)
+      return FailedPreconditionError("it is active, so its edit log works");
     RETURN_IF_ERROR(namesystem_->SaveForNewLog(txid));
     const Status why = AbortedError("the journals are built anew from our image");
     FatalOr(BeginAgainAsStandby)(why);
@@ -249,7 +250,8 @@ class NamenodeServer::Parts final : public LogGate {
     for (const Nameservice::Namenode& other : options_.nameservice.others) {
       others.push_back(other.rpc);
     }
-    gate_ = std::make_unique<AnswerGate>(namesystem_.get(), [this] { return role_->MayAnswer(); });
+    gate_ = std::make_unique<AnswerGate>(namesystem_.get(),
+                                         [this] { return MayAnswer(role_->state()); });
     others_ = std::make_unique<OtherNamenodes>(others, options_.namesystem.fs_owner);
     role_ = std::make_unique<HaRole>(HaRole::Dependencies{
         .journal = journal_.get(),
@@ -259,13 +261,7 @@ class NamenodeServer::Parts final : public LogGate {
         .timer = &timer_,
         .executor = &role_pool_,
         .newest_epoch_known = [this] { return link_->newest_epoch_known(); },
-        .on_active =
-            [this](uint64_t epoch) {
-              blocks_->SetEpoch(epoch);
-              link_->BeginTurn(epoch);
-              blocks_->Activate();
-            },
-        .on_standby = [this] { blocks_->Follow(); },
+        .announce_turn = [this](uint64_t epoch) { link_->BeginTurn(epoch); },
         .on_unconfirmed = [this] { gate_->RefuseAll(); },
         .on_failure = FatalOr(BeginAgainWithAnothersImage),
         .ask_others =

@@ -96,7 +96,7 @@ void TrashEmptier::Look() {
 }
 
 void TrashEmptier::Empty() {
-  if (!namesystem_->writing() || namesystem_->InSafeMode()) return;
+  if (!namesystem_->may_append() || namesystem_->InSafeMode()) return;
   SuperuserTrash store(namesystem_);
   const auto users = store.List(options_.homes);
   if (!users.ok()) {

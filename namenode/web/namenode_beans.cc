@@ -75,7 +75,7 @@ double AverageMillis(Duration total, int64_t count) {
 }  // namespace
 
 bool NamenodeView::IsActive() const {
-  return role == nullptr || role->leads();
+  return role == nullptr || role->state() == RoleState::kActive;
 }
 
 const char* AdminText(AdminState state) {

@@ -126,8 +126,8 @@ void SimNamenode::Start() {
                      return DiskSpace{int64_t{1} << 40,
                                       world_->now() < full_until_ ? 0 : int64_t{1} << 40};
                    }});
-  life.gate = std::make_unique<namenode::AnswerGate>(life.namesystem.get(),
-                                                     [this] { return life_->role->MayAnswer(); });
+  life.gate = std::make_unique<namenode::AnswerGate>(
+      life.namesystem.get(), [this] { return namenode::MayAnswer(life_->role->state()); });
   life.role = std::make_unique<HaRole>(HaRole::Dependencies{
       .journal = life.journal.get(),
       .namesystem = life.namesystem.get(),
@@ -136,8 +136,7 @@ void SimNamenode::Start() {
       .timer = &timer_,
       .executor = &life.executor,
       .newest_epoch_known = [this] { return newest_epoch_known_; },
-      .on_active = [this](uint64_t epoch) { BeginTurn(epoch); },
-      .on_standby = [this] { life_->blocks->Follow(); },
+      .announce_turn = [this](uint64_t epoch) { BeginTurn(epoch); },
       .on_unconfirmed = [this] { life_->gate->RefuseAll(); },
       .on_failure =
           [this](const Status& why) { run_->Violated(name_ + " cannot go on: " + why.message()); },
@@ -227,7 +226,7 @@ TxId SimNamenode::imaged() const {
   return up() ? life_->namesystem->Counts().checkpoint_txid : imaged_;
 }
 bool SimNamenode::MayAnswer() const {
-  return up() && life_->role->MayAnswer();
+  return up() && namenode::MayAnswer(life_->role->state());
 }
 namenode::Namesystem* SimNamenode::namesystem() {
   return life_->namesystem.get();
@@ -250,7 +249,7 @@ void SimNamenode::Serve(const SimCall& call, std::function<void(SimAnswer)> repl
       });
     });
   };
-  if (life->role->leads()) return run();
+  if (life->role->state() == namenode::RoleState::kActive) return run();
   life->role->WhenClear([life, run, reply](bool ours) {
     if (!ours) return reply({.status = UnavailableError("a standby", Reason::kStandby)});
     life->executor.Post(run);
@@ -260,7 +259,6 @@ void SimNamenode::Serve(const SimCall& call, std::function<void(SimAnswer)> repl
 // ---- DataNodes ---------------------------------------------------------------------------------
 
 void SimNamenode::BeginTurn(uint64_t epoch) {
-  life_->blocks->SetEpoch(epoch);
   epoch_ = epoch;
   told_.clear();
   std::vector<std::string> uuids;
@@ -269,7 +267,6 @@ void SimNamenode::BeginTurn(uint64_t epoch) {
     told_[uuid] = true;
     Send(uuid, {.work = InvalidateBlocks{.pool_id = kPool}});
   }
-  life_->blocks->Activate();
 }
 
 void SimNamenode::HearOfEpoch(uint64_t known, bool first) {

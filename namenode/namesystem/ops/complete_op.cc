@@ -90,7 +90,7 @@ std::optional<StatusOr<bool>> Namesystem::TryComplete(const std::string& path,
 void Namesystem::CommitLastBlock(const std::string& path, const std::string& client_name,
                                  const Block& last, InodeId file_id) {
   WriterLock lock(mu_);
-  if (!writing() || InSafeMode()) return;
+  if (!may_append() || InSafeMode()) return;
   const auto file = FileOpenFor(path, file_id, client_name);
   if (!file.ok() || (*file)->blocks.empty()) return;
   const BlockEntry& known = (*file)->blocks.back();

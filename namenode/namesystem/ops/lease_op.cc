@@ -110,7 +110,7 @@ void Namesystem::DropExpiredRetries() {
 
 void Namesystem::CheckLeases() {
   DropExpiredRetries();
-  if (!writing() || InSafeMode()) return;
+  if (!may_append() || InSafeMode()) return;
   for (const InodeId id : leases_->Expired(kLeasesPerRound)) {
     WriterLock lock(mu_);
     Inode* file = state_.directory.Find(id);

@@ -65,7 +65,7 @@ StatusOr<ResolvedPath> Namesystem::ResolveFile(const std::string& path) const {
 }
 
 Status Namesystem::CheckNotInSafeMode(const std::string& doing) const {
-  if (!writing()) return NotOurTurn();
+  if (!may_append()) return NotOurTurn();
   if (!InSafeMode()) return Status::Ok();
   // Clients of a pair ask again by themselves while a new active waits for its DataNodes.
   const bool passes = shares_log_ && !LowOnRoom() && !InManualSafeMode();
@@ -86,7 +86,7 @@ std::string Namesystem::SafeModeTip() const {
 }
 
 Status Namesystem::Log(proto::edits::EditOp* op, const Caller* retried) {
-  if (!writing()) return NotOurTurn();
+  if (!may_append()) return NotOurTurn();
   if (LevelOfEditKind(op->op_case()) > state_.feature_level) {
     return FailedPreconditionError("another NameNode could not read this edit: upgrade them all");
   }
