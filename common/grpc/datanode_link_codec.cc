@@ -299,6 +299,7 @@ struct PutDown {
   void operator()(const EventsTaken& in) const {
     down->mutable_events_taken()->set_up_to(in.up_to);
   }
+  void operator()(const TurnBegun& in) const { down->mutable_turn_begun()->set_epoch(in.epoch); }
   void operator()(const NamenodeCommand& in) const {
     down->mutable_command()->set_epoch(in.epoch);
     std::visit(PutWork{down->mutable_command()}, in.work);
@@ -431,6 +432,8 @@ StatusOr<NamenodeMessage> DecodeNamenodeMessage(std::string_view bytes) {
           RegistrationRefused{down.refused().message(), down.refused().permanent()});
     case proto::DatanodeLinkDown::kEventsTaken:
       return NamenodeMessage(EventsTaken{down.events_taken().up_to()});
+    case proto::DatanodeLinkDown::kTurnBegun:
+      return NamenodeMessage(TurnBegun{down.turn_begun().epoch()});
     case proto::DatanodeLinkDown::kCommand:
       return GetCommand(down.command());
     case proto::DatanodeLinkDown::MESSAGE_NOT_SET:

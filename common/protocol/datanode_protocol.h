@@ -141,6 +141,10 @@ struct EventsTaken {
   uint64_t up_to = 0;
 };
 
+struct TurnBegun {  // this NameNode has become active: orders of older epochs are void
+  uint64_t epoch = 0;
+};
+
 struct TransferBlock {  // copy this finalized replica to the targets (a pipeline)
   ExtendedBlock block;
   std::vector<DatanodeInfo> targets;
@@ -169,11 +173,11 @@ struct RepairReplica {  // put a good copy in the place of your replica, whose b
 struct SendFullReport {};
 
 struct NamenodeCommand {
-  uint64_t epoch = 0;
+  uint64_t epoch = 0;  // of the turn that decided it; SendFullReport needs none
   std::variant<TransferBlock, InvalidateBlocks, RecoverBlock, SendFullReport, RepairReplica> work;
 };
 
-using NamenodeMessage =
-    std::variant<RegistrationAccepted, RegistrationRefused, EventsTaken, NamenodeCommand>;
+using NamenodeMessage = std::variant<RegistrationAccepted, RegistrationRefused, EventsTaken,
+                                     NamenodeCommand, TurnBegun>;
 
 }  // namespace tusk

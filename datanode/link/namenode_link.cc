@@ -173,6 +173,8 @@ void NamenodeLink::OnMessage(const GrpcStreamPtr& stream, const std::string& byt
     }
   } else if (const auto* taken = std::get_if<EventsTaken>(&*message)) {
     deps_.events->Taken(taken->up_to);
+  } else if (const auto* turn = std::get_if<TurnBegun>(&*message)) {
+    deps_.commands->NoteEpoch(turn->epoch);
   } else if (const auto* command = std::get_if<NamenodeCommand>(&*message)) {
     if (std::holds_alternative<tusk::SendFullReport>(command->work)) {
       SendFullReport();

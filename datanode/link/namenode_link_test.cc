@@ -267,6 +267,14 @@ TEST_F(NamenodeLinkTest, AFullReportIsFollowedByTheMarkOfTheEpoch) {
   EXPECT_GT(mark.number, at_event);
 }
 
+TEST_F(NamenodeLinkTest, TheEpochOfATurnThatIsAnnouncedCountsFromThenOn) {
+  session_->link->Start();
+  session_->namenode.Hear<DatanodeRegistration>();
+  session_->namenode.Accept(0, true);
+  session_->namenode.Say(TurnBegun{9});
+  EXPECT_TRUE(Eventually(10s, [&] { return commands_->epoch() == 9; }));
+}
+
 TEST_F(NamenodeLinkTest, ARefusalIsToldToTheProcessAndTheAddressIsSoonTriedAgain) {
   session_->link->Start();
   session_->namenode.Hear<DatanodeRegistration>();

@@ -453,7 +453,7 @@ void BlockManager::CommandRecoveryLocked(const Block& block, UnderConstruction* 
   pipeline->primary = able[pipeline->next_primary++ % able.size()];
   pipeline->recovery_started = clock_->Now();
   commands->emplace_back(nodes_[pipeline->primary].uuid,
-                         NamenodeCommand{.work = std::move(recover)});
+                         NamenodeCommand{nodes_.epoch(), std::move(recover)});
 }
 
 void BlockManager::CheckRecoveriesLocked(BlockEffects* effects) {

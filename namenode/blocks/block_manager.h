@@ -79,7 +79,8 @@ class BlockManager {
   // The epoch of this NameNode's turn at writing, known before Activate; it may grow. A replica is
   // deleted only when those that are kept lie on DataNodes that have confirmed this very epoch in
   // their events: another NameNode may have had one of them deleted before. Nobody confirms 0 or 1,
-  // the epochs of a log that has only ever had one writer.
+  // the epochs of a log that has only ever had one writer. Commands bear the epoch in which they
+  // were planned.
   void SetEpoch(uint64_t epoch) EXCLUDES(mu_);
   // After the last edit: counts the complete blocks, enters safe mode, starts the background work.
   void Activate() EXCLUDES(mu_);
@@ -131,9 +132,8 @@ class BlockManager {
 
   // ---- from DataNodes (the link) ---------------------------------------------------------------
 
-  // `rack` as resolved by the caller; `epoch` stands in every command to it. Identity (cluster and
-  // pool) was checked by the caller. `leaving`: the node is to be decommissioned. Effects:
-  // kDatanodeRegistered.
+  // `rack` as resolved by the caller, who has also checked cluster and pool. `leaving`: the node is
+  // to be decommissioned. Effects: kDatanodeRegistered.
   RegistrationAccepted Register(const DatanodeRegistration& registration, const std::string& rack,
                                 BlockEffects* effects, bool leaving = false) EXCLUDES(mu_);
   void Receive(const std::string& uuid, const Heartbeat& heartbeat) EXCLUDES(mu_);

@@ -47,6 +47,7 @@ class NodeStates {
   NodeIndex size() const { return static_cast<NodeIndex>(nodes_.size()); }
 
   void SetEpoch(uint64_t epoch) { epoch_ = epoch; }
+  uint64_t epoch() const { return epoch_; }
   // Whether the DataNode has told all that other NameNodes had it delete. Where events were lost, its
   // mark may come before the end of the full report that makes up for them.
   bool HasConfirmed(NodeIndex node) const {

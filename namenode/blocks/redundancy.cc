@@ -353,7 +353,8 @@ bool Redundancy::PlanCopy(RecordIndex index, DatanodeCommands* commands) {
     transfer.target_storage_ids.push_back(target.storage_id);
   }
   copies_.Add(id, source_node, target_nodes, clock_->Now());
-  commands->emplace_back(nodes_[source_node].uuid, NamenodeCommand{.work = std::move(transfer)});
+  commands->emplace_back(nodes_[source_node].uuid,
+                         NamenodeCommand{nodes_.epoch(), std::move(transfer)});
   return true;
 }
 
@@ -385,7 +386,7 @@ bool Redundancy::PlanRepair(RecordIndex index, NodeIndex source, DatanodeCommand
   }
   replicas_.CountRepair(id, bad, /*failed=*/false);
   copies_.Add(id, source, {bad}, clock_->Now());
-  commands->emplace_back(nodes_[bad].uuid, NamenodeCommand{.work = std::move(repair)});
+  commands->emplace_back(nodes_[bad].uuid, NamenodeCommand{nodes_.epoch(), std::move(repair)});
   return true;
 }
 
@@ -429,7 +430,7 @@ void Redundancy::PlanDeletions(DatanodeCommands* commands) {
     const auto may_go = [&](const Block& replica) { return MayDelete(node, replica); };
     work.blocks = deletions_.Take(node, static_cast<size_t>(options_.invalidate_limit), may_go);
     if (work.blocks.empty()) continue;
-    commands->emplace_back(state.uuid, NamenodeCommand{.work = std::move(work)});
+    commands->emplace_back(state.uuid, NamenodeCommand{nodes_.epoch(), std::move(work)});
   }
 }
 

@@ -116,19 +116,22 @@ void DatanodeLink::AddTo(GrpcServices* services) {
 }
 
 void DatanodeLink::Send(const std::string& datanode_uuid, NamenodeCommand command) {
+  Tell(datanode_uuid, std::move(command));
+}
+
+void DatanodeLink::Tell(const std::string& datanode_uuid, NamenodeMessage message) {
   GrpcStreamPtr stream;
   {
     MutexLock lock(mu_);
-    command.epoch = epoch_;
     const auto it = streams_.find(datanode_uuid);
     if (it == streams_.end()) return;
     if (!it->second.answered) {
-      it->second.waiting.push_back(std::move(command));
+      it->second.waiting.push_back(std::move(message));
       return;
     }
     stream = it->second.stream;
   }
-  SendMessage(stream, std::move(command));
+  SendMessage(stream, message);
 }
 
 void DatanodeLink::SetEpoch(uint64_t epoch) {
@@ -153,10 +156,7 @@ void DatanodeLink::BeginTurn(uint64_t epoch) {
     for (const auto& [uuid, registered] : streams_) uuids.push_back(uuid);
     told_.insert(uuids.begin(), uuids.end());
   }
-  // An order to delete nothing: what counts is the epoch that comes with it.
-  for (const std::string& uuid : uuids) {
-    Send(uuid, {.work = InvalidateBlocks{.pool_id = options_.namespace_info.block_pool_id}});
-  }
+  for (const std::string& uuid : uuids) Tell(uuid, TurnBegun{epoch});
 }
 
 uint64_t DatanodeLink::newest_epoch_known() const {
@@ -304,18 +304,18 @@ void DatanodeLink::Register(const GrpcStreamPtr& stream, const DatanodeRegistrat
 
 void DatanodeLink::SendWaiting(const GrpcStreamPtr& stream, const std::string& uuid) {
   for (;;) {
-    std::vector<NamenodeCommand> commands;
+    std::vector<NamenodeMessage> messages;
     {
       MutexLock lock(mu_);
       const auto it = streams_.find(uuid);
       if (it == streams_.end() || it->second.stream != stream) return;
-      commands = std::exchange(it->second.waiting, {});
-      if (commands.empty()) {
+      messages = std::exchange(it->second.waiting, {});
+      if (messages.empty()) {
         it->second.answered = true;
         return;
       }
     }
-    for (NamenodeCommand& command : commands) SendMessage(stream, std::move(command));
+    for (const NamenodeMessage& message : messages) SendMessage(stream, message);
   }
 }
 

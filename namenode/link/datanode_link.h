@@ -2,7 +2,7 @@
 //
 //   DataNode opens /tusk.DatanodeLink/Connect -> registration -> accepted or refused
 //     up:   heartbeats, events, full reports, failures  -> BlockManager
-//     down: commands (with the epoch of this NameNode's role), acknowledgement of events
+//     down: commands, the beginning of a turn, acknowledgement of events
 //
 // Owns:    the registered streams. Borrows the cores; they outlive it.
 // Threads: thread-safe. Messages of one stream are handled in order, on the GrpcServer's executor;
@@ -64,7 +64,7 @@ class DatanodeLink final : public DatanodeCommander {
               std::function<void(uint64_t epoch)> newer_epoch = nullptr);
   void AddTo(GrpcServices* services);
 
-  // Of this NameNode's role; every command carries it. Connected DataNodes have to register again,
+  // Of this NameNode's turn at writing the log. Connected DataNodes have to register again,
   // so that they hear of it and what they were sent before is sent once more.
   void SetEpoch(uint64_t epoch) EXCLUDES(mu_);
   // The same for a NameNode that becomes active and has ordered nothing yet: DataNodes hear of it
@@ -107,13 +107,13 @@ class DatanodeLink final : public DatanodeCommander {
     bool Allows(const DatanodeId& id) const { return included.empty() || included.Names(id); }
   };
 
-  // Commands wait until the answer to the registration is on its way.
+  // Messages wait until the answer to the registration is on its way.
   struct Registered {
     GrpcStreamPtr stream;
     DatanodeId id;
     uint64_t incarnation = 0;
     bool answered = false;
-    std::vector<NamenodeCommand> waiting;
+    std::vector<NamenodeMessage> waiting;
   };
 
   void Take(const GrpcStreamPtr& stream, const SessionPtr& session, const std::string& bytes);
@@ -131,6 +131,7 @@ class DatanodeLink final : public DatanodeCommander {
   // `first`: we have never told this DataNode our epoch. If it knows that very number, it is that of
   // another turn: our log lacks the turns in between.
   void AskForEpoch(uint64_t known, bool first) EXCLUDES(mu_);
+  void Tell(const std::string& datanode_uuid, NamenodeMessage message) EXCLUDES(mu_);
   void SendWaiting(const GrpcStreamPtr& stream, const std::string& uuid) EXCLUDES(mu_);
   Status CheckIdentity(const DatanodeRegistration& registration) const;
   std::shared_ptr<const HostLists> hosts() const EXCLUDES(mu_);

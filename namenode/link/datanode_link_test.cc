@@ -159,7 +159,10 @@ TEST_F(DatanodeLinkTest, AcknowledgesEventsAndCarriesCommandsWithTheEpoch) {
                                .block = {BlockId(1), GenerationStamp(1), 0},
                                .storage_uuid = "DS-1"}}});
   EXPECT_EQ(datanode.Hear<EventsTaken>().up_to, 1u);
-  link_.Send("uuid-1", {.work = SendFullReport{}});
+  link_.BeginTurn(6);
+  EXPECT_EQ(datanode.Hear<TurnBegun>().epoch, 6u);
+  // A late command does not pass for one of the new turn.
+  link_.Send("uuid-1", {.epoch = 5, .work = SendFullReport{}});
   const auto command = datanode.Hear<NamenodeCommand>();
   EXPECT_EQ(command.epoch, 5u);
   EXPECT_TRUE(std::holds_alternative<SendFullReport>(command.work));
@@ -183,7 +186,7 @@ TEST_F(DatanodeLinkTest, GoesAboveTheEpochThatADatanodeHasObeyed) {
   TestDatanode again(server_->port(), secret_, &pool_);
   again.Say(ahead);
   EXPECT_EQ(again.Hear<RegistrationAccepted>().epoch, 18u);
-  link_.Send("uuid-2", {.work = SendFullReport{}});
+  link_.Send("uuid-2", {.epoch = 18, .work = SendFullReport{}});
   EXPECT_EQ(again.Hear<NamenodeCommand>().epoch, 18u);
 }
 

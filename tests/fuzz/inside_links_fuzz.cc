@@ -171,7 +171,8 @@ std::vector<Input> Seeds() {
   return {
       {up(registration), up(ReplicaEvents{{event}}), up(chunk), up(Heartbeat{})},
       {up(BadReplica{event.block, "uuid", "DS-1"}), up(outcome), up(TransferFailed{})},
-      {down(RegistrationAccepted{}), down(RegistrationRefused{}), down(EventsTaken{3})},
+      {down(RegistrationAccepted{}), down(RegistrationRefused{}), down(EventsTaken{3}),
+       down(TurnBegun{2})},
       {down(NamenodeCommand{1, transfer}), down(NamenodeCommand{1, recover}),
        down(NamenodeCommand{1, repair}),
        down(NamenodeCommand{1, InvalidateBlocks{"BP-1", {event.block}}}),

@@ -186,11 +186,13 @@ void SimDatanode::NoteEpoch(uint64_t epoch) {
   AddEvent({.type = ReplicaEventType::kEpochTaken, .epoch = epoch});
 }
 
-void SimDatanode::Command(SimNamenode* namenode, int64_t session, const NamenodeCommand& command) {
+void SimDatanode::Hear(SimNamenode* namenode, int64_t session, const NamenodeMessage& message) {
   const auto known = std::find_if(sessions_.begin(), sessions_.end(), [&](const Session& each) {
     return each.namenode == namenode && each.number == session;
   });
   if (!up_ || known == sessions_.end()) return;
+  if (const auto* turn = std::get_if<TurnBegun>(&message)) return NoteEpoch(turn->epoch);
+  const auto& command = std::get<NamenodeCommand>(message);
   if (std::holds_alternative<SendFullReport>(command.work)) {
     return ReportAll(&*known, /*instead_of_events=*/false);
   }

@@ -39,7 +39,7 @@ class SimDatanode {
 
   // From NameNodes.
   void Accepted(SimNamenode* namenode, int64_t session, const RegistrationAccepted& accepted);
-  void Command(SimNamenode* namenode, int64_t session, const NamenodeCommand& command);
+  void Hear(SimNamenode* namenode, int64_t session, const NamenodeMessage& message);
   void Closed(SimNamenode* namenode, int64_t session);
 
  private:

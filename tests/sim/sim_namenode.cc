@@ -265,7 +265,7 @@ void SimNamenode::BeginTurn(uint64_t epoch) {
   for (const auto& [uuid, session] : sessions_) uuids.push_back(uuid);
   for (const std::string& uuid : uuids) {
     told_[uuid] = true;
-    Send(uuid, {.work = InvalidateBlocks{.pool_id = kPool}});
+    Tell(uuid, TurnBegun{epoch});
   }
 }
 
@@ -327,20 +327,23 @@ void SimNamenode::Disconnected(const std::string& uuid, int64_t session, uint64_
 }
 
 void SimNamenode::Send(const std::string& uuid, NamenodeCommand command) {
-  command.epoch = epoch_;
   if (const auto* invalidate = std::get_if<InvalidateBlocks>(&command.work)) {
     for (const Block& block : invalidate->blocks) {
       run_->witness().Leads(name_);
-      orders_deletion_(uuid, block, epoch_);
+      orders_deletion_(uuid, block, command.epoch);
     }
   }
+  Tell(uuid, std::move(command));
+}
+
+void SimNamenode::Tell(const std::string& uuid, const NamenodeMessage& message) {
   const auto known = sessions_.find(uuid);
   if (known == sessions_.end()) return;
   Session& session = known->second;
   SimDatanode* const datanode = session.datanode;
   if (world_->SendInOrder(node_, datanode->node(), &session.last_arrival,
-                          [this, datanode, number = session.number, command] {
-                            datanode->Command(this, number, command);
+                          [this, datanode, number = session.number, message] {
+                            datanode->Hear(this, number, message);
                           })) {
     return;
   }

@@ -80,6 +80,7 @@ class SimNamenode final : public namenode::DatanodeCommander, public namenode::L
     TimePoint last_arrival;
   };
 
+  void Tell(const std::string& uuid, const NamenodeMessage& message);
   void BeginTurn(uint64_t epoch);
   void HearOfEpoch(uint64_t known, bool first);
   void AskOther(const std::function<void(StatusOr<namenode::Standing>)>& answer);
