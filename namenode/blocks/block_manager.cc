@@ -515,13 +515,9 @@ void BlockManager::SendWhenSynced(DatanodeCommands commands) {
     for (auto& [uuid, command] : *shared) {
       auto* const deletion = std::get_if<InvalidateBlocks>(&command.work);
       if (deletion != nullptr) {
-        // The order may have waited long. When its DataNode has started again meanwhile, the replica
-        // was judged anew, and another one may have been chosen to go.
         const NodeIndex node = datanodes_->IndexOf(uuid);
         MutexLock lock(mu_);
-        const InvalidationQueue& due = work_.deletions();
-        std::erase_if(deletion->blocks,
-                      [&](const Block& block) { return !due.Covers(node, block); });
+        work_.RecheckDeletion(node, deletion);
       }
       if (deletion == nullptr || !deletion->blocks.empty())
         commander_->Send(uuid, std::move(command));

@@ -92,6 +92,21 @@ TEST_F(EpochTest, AnExtraReplicaStaysWhenItIsTheLastByTheTimeItsOrderIsDue) {
   EXPECT_THAT(Deletions(), IsEmpty());
 }
 
+TEST_F(EpochTest, AReplicaThatBecomesTheLastWhileItsOrderWaitsForTheLogStaysUntilThereIsAnother) {
+  for (const int node : kNodes) Confirm(node, 7);
+  const Block block = Complete(1, {1}, 1);
+  gate_.open = false;
+  Event(2, ReplicaEventType::kReceived, block, /*hint=*/Uuid(2));
+  ASSERT_EQ(blocks_.Stats().pending_deletion_blocks, 1);
+  Deleted(1, block);
+  gate_.open = true;
+  gate_.Sync();
+  EXPECT_THAT(Deletions(), IsEmpty());
+  Received(3, block);
+  Pass(seconds(3), kNodes);
+  EXPECT_THAT(Deletions(), testing::ElementsAre(testing::Key(Uuid(2))));
+}
+
 TEST_F(EpochTest, ReplicasOfDeletedFilesGoAtOnce) {
   const Block block = Complete(1, {1, 2}, 2);
   Remove({block.id});

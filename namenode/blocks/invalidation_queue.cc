@@ -80,6 +80,14 @@ std::vector<Block> InvalidationQueue::Take(NodeIndex node, size_t limit,
   return blocks;
 }
 
+void InvalidationQueue::Refuse(NodeIndex node, BlockId block) {
+  auto& entries = nodes_[node].entries;
+  const auto it = entries.find(block);
+  if (it == entries.end() || it->second.state != State::kSent) return;
+  it->second.state = State::kRefused;
+  refused_.emplace_back(node, block);
+}
+
 void InvalidationQueue::RetryRefused() {
   for (const auto& [node, block] : std::exchange(refused_, {})) {
     const auto per_node = nodes_.find(node);

@@ -33,6 +33,8 @@ class InvalidationQueue {
   // Up to `limit` entries to be sent now, of those that `may_go`.
   std::vector<Block> Take(NodeIndex node, size_t limit,
                           const std::function<bool(const Block&)>& may_go);
+  // An entry that was taken has not been sent after all.
+  void Refuse(NodeIndex node, BlockId block);
   void RetryRefused();
   std::vector<NodeIndex> NodesWithWork() const;
 

@@ -412,7 +412,7 @@ bool Redundancy::IsCurrent(const Block& replica) const {
   return index != kNoIndex && replica.generation_stamp >= replicas_[index].block.generation_stamp;
 }
 
-// Every deletion passes here when it is sent, whoever has queued it and however long ago.
+// Every deletion passes here when it is planned and again when it is sent, whoever has queued it.
 bool Redundancy::MayDelete(NodeIndex node, const Block& replica) const {
   const RecordIndex index = replicas_.Find(replica.id);
   if (index == kNoIndex) return true;
@@ -432,6 +432,17 @@ void Redundancy::PlanDeletions(DatanodeCommands* commands) {
     if (work.blocks.empty()) continue;
     commands->emplace_back(state.uuid, NamenodeCommand{nodes_.epoch(), std::move(work)});
   }
+}
+
+void Redundancy::RecheckDeletion(NodeIndex node, InvalidateBlocks* order) {
+  std::erase_if(order->blocks, [&](const Block& replica) {
+    // When the DataNode has started again meanwhile, the replica was judged anew, and another one
+    // may have been chosen to go.
+    if (!deletions_.Covers(node, replica)) return true;
+    if (MayDelete(node, replica)) return false;
+    deletions_.Refuse(node, replica.id);
+    return true;
+  });
 }
 
 }  // namespace tusk::namenode

@@ -83,6 +83,8 @@ class Redundancy {
   void ReviewDue();  // some more of the walk, and what was postponed
   void PlanCopies(DatanodeCommands* commands);
   void PlanDeletions(DatanodeCommands* commands);
+  // A planned order has waited for the log and is sent now: takes out what must not go any more.
+  void RecheckDeletion(NodeIndex node, InvalidateBlocks* order);
 
   // ---- what is due ----------------------------------------------------------------------------
 
