@@ -27,8 +27,9 @@ constexpr int32_t LevelOfEditKind(int field_number) {
 inline Status CheckFeatureLevel(int32_t level) {
   if (level <= kFeatureLevel) return Status::Ok();
   return UnimplementedError("the namespace has feature level " + std::to_string(level) +
-                            ", and this program reads up to " + std::to_string(kFeatureLevel) +
-                            ": start a later Tusk");
+                                ", and this program reads up to " + std::to_string(kFeatureLevel) +
+                                ": start a later Tusk",
+                            Reason::kIncorrectVersion);
 }
 
 }  // namespace tusk::namenode

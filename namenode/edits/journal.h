@@ -62,6 +62,13 @@ class LoggedEdits {
   std::vector<size_t> ends_;
 };
 
+// What a call to a shared journal has failed on, which says what can be done about it.
+enum class JournalObstacle : uint8_t {
+  kPassing,      // asking again may help
+  kEditsPurged,  // the edits that the caller needs next are gone: it needs a newer image
+  kWrongLog,     // it is another cluster's, named only in part, or older than the caller's image
+};
+
 class Journal {
  public:
   virtual ~Journal() = default;
@@ -87,6 +94,9 @@ class Journal {
   // Edits up to `last` are in every image: segments that hold nothing newer may be removed. Only
   // asks; failures are logged.
   virtual void PurgeUpTo(TxId last) = 0;
+
+  // To be asked after TakeEpoch, Recover or Read has failed.
+  virtual JournalObstacle obstacle() const { return JournalObstacle::kPassing; }
 
   // Whether nobody else can have begun a turn since ours: to be asked after an answer was computed
   // and before it leaves. Always so where one NameNode has the journal for itself.

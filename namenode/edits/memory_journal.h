@@ -115,12 +115,14 @@ class MemoryJournal final : public Journal {
     }));
   }
   void PurgeUpTo(TxId /*last*/) override {}
+  JournalObstacle obstacle() const override { return obstacle_; }
   bool HoldsLease() const override { return !cut_off_ && epoch_ == log_->epoch(); }
   void GiveUp() override { *reached_ = false; }
   bool turns_last() const override { return log_->lasting(); }
 
   // The log is not reached any more, or again.
-  void CutOff(bool cut_off) {
+  void CutOff(bool cut_off, JournalObstacle obstacle = JournalObstacle::kPassing) {
+    obstacle_ = obstacle;
     cut_off_ = cut_off;
     if (cut_off) *reached_ = false;
   }
@@ -137,6 +139,7 @@ class MemoryJournal final : public Journal {
   MemoryLog* const log_;
   Executor* const executor_;
   const std::shared_ptr<std::atomic<bool>> reached_ = std::make_shared<std::atomic<bool>>(false);
+  std::atomic<JournalObstacle> obstacle_ = JournalObstacle::kPassing;
   std::atomic<bool> cut_off_ = false;
   std::atomic<uint64_t> epoch_{0};  // of our last turn
   WorkGuard guard_;                 // last

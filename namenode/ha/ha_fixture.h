@@ -39,7 +39,8 @@ class HaNamesystem : public OneThreadNamesystem {
         .newest_epoch_known = [this] { return newest_epoch_known_; },
         .announce_turn = [](uint64_t) {},
         .on_unconfirmed = [] {},
-        .on_failure = [this](Status status) { fatal_ = std::move(status); },
+        .on_needs_image = [this](const Status& why) { fatal_ = why.WithContext("needs an image"); },
+        .on_needs_operator = [this](Status status) { fatal_ = std::move(status); },
         .ask_others = [](const std::function<void(bool)>& answer) { answer(false); }});
     role_->Start();
     return starts_active_ ? BecomeActive() : Status::Ok();

@@ -36,7 +36,8 @@ HaRole::HaRole(Dependencies dependencies)
                        caught_up_ = true;
                        deps_.blocks->Follow();
                      },
-                 .on_failure = deps_.on_failure}) {}
+                 .on_needs_image = deps_.on_needs_image,
+                 .on_needs_operator = deps_.on_needs_operator}) {}
 
 void HaRole::Start() {
   active_seen_ = deps_.clock->Now();
@@ -162,10 +163,6 @@ void HaRole::TakeEpoch() {
 
 void HaRole::Recover(uint64_t epoch) {
   const auto next = [this, epoch](const StatusOr<TxId>& end) {
-    if (end.status().code() == Code::kDataLoss) {
-      // Our image is the newest there is: it must not make way for another's.
-      return StayStandby(FailedPreconditionError(end.status().message()));
-    }
     if (!end.ok()) return StayStandby(end.status());
     ReadRest(epoch, *end);
   };
@@ -197,7 +194,7 @@ void HaRole::BeginTurn(uint64_t epoch) {
 }
 
 void HaRole::StayStandby(const Status& why) {
-  if (why.code() == Code::kFailedPrecondition) return deps_.on_failure(why);
+  if (deps_.journal->obstacle() == JournalObstacle::kWrongLog) return deps_.on_needs_operator(why);
   // A candidate hears the same again and again while another one is active.
   if (std::exchange(last_trouble_, why.message()) != why.message()) {
     LOG_INFO("still a standby: {}", why);

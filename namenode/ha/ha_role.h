@@ -66,8 +66,12 @@ class HaRole {
     // Again and again while we are active and the journal does not confirm it: answers that wait for
     // it are to leave as refusals.
     std::function<void()> on_unconfirmed;
-    // The process is to end. kDataLoss: the shared log cannot be followed from where we stand.
-    std::function<void(Status)> on_failure;
+    // The log cannot be followed from our image: edits are gone, or do not apply to it. The process
+    // is to begin again with the image of another NameNode.
+    std::function<void(Status)> on_needs_image;
+    // The journals are the wrong ones, or this program is too old for them. The process is to end,
+    // and to keep its image, which may be the newest there is.
+    std::function<void(Status)> on_needs_operator;
     StandbyCalls::AskOthers ask_others;
   };
 

@@ -140,6 +140,18 @@ TEST_F(HaRoleTest, WithoutItsJournalAStandbyStaysOneAndFollowsOnceItIsBack) {
   EXPECT_EQ(a_.Dump(), b_.Dump());
 }
 
+TEST_F(HaRoleTest, AStandbyWhoseNextEditsArePurgedAsksForAnImage) {
+  b_.shared_journal_->CutOff(true, JournalObstacle::kEditsPurged);
+  b_.CatchUp();
+  EXPECT_THAT(b_.fatal_.message(), testing::StartsWith("needs an image"));
+}
+
+TEST_F(HaRoleTest, AStandbyOnTheWrongLogEndsAndKeepsItsImage) {
+  b_.shared_journal_->CutOff(true, JournalObstacle::kWrongLog);
+  b_.CatchUp();
+  EXPECT_EQ(b_.fatal_.message(), "no journal answers");
+}
+
 TEST_F(HaRoleTest, ItsEpochIsAboveWhatDatanodesHaveObeyed) {
   b_.newest_epoch_known_ = 41;
   ASSERT_OK(b_.BecomeActive());

@@ -60,11 +60,22 @@ void LogFollower::Read(std::function<void(StatusOr<LoggedEdits>)> next) {
                       Then<StatusOr<LoggedEdits>>(deps_.executor, guard_, std::move(next)));
 }
 
+bool LogFollower::Apply(const LoggedEdits& edits) {
+  const Status applied = deps_.namesystem->Follow(edits);
+  if (applied.ok()) return true;
+  // No image helps a program that is too old for the log.
+  const bool too_old = applied.reason() == Reason::kIncorrectVersion;
+  too_old ? deps_.on_needs_operator(applied) : deps_.on_needs_image(applied);
+  return false;
+}
+
 void LogFollower::Take(const StatusOr<LoggedEdits>& edits) {
-  const Status applied = edits.ok() ? deps_.namesystem->Follow(*edits) : edits.status();
-  if (!applied.ok() && (edits.ok() || applied.code() == Code::kDataLoss ||
-                        applied.code() == Code::kFailedPrecondition)) {
-    return deps_.on_failure(applied);
+  if (!edits.ok()) {
+    const JournalObstacle obstacle = deps_.journal->obstacle();
+    if (obstacle == JournalObstacle::kEditsPurged) return deps_.on_needs_image(edits.status());
+    if (obstacle == JournalObstacle::kWrongLog) return deps_.on_needs_operator(edits.status());
+  } else if (!Apply(*edits)) {
+    return;
   }
   const bool at_end = edits.ok() && edits->reaches_end();
   bool first_end = false;
@@ -78,7 +89,8 @@ void LogFollower::Take(const StatusOr<LoggedEdits>& edits) {
     if (!edits.ok()) pause_ = kRetryPause;
     next_try_ = deps_.clock->Now() + (edits.ok() && !at_end ? Duration(0) : pause_);
   }
-  if (first_error) LOG_WARN("the shared edit log cannot be read, tried again error={}", applied);
+  if (first_error)
+    LOG_WARN("the shared edit log cannot be read, tried again error={}", edits.status());
   if (first_end) deps_.on_end_reached();
   std::function<void()> paused;
   {
@@ -101,10 +113,7 @@ void LogFollower::ReadUpTo(TxId end, std::function<void(Status)> done) {
                            ", but it had edits up to " + std::to_string(end.value()) +
                            " when we took it over: another NameNode may have done so since"));
     }
-    if (const Status applied = deps_.namesystem->Follow(*edits); !applied.ok()) {
-      return deps_.on_failure(applied);
-    }
-    ReadUpTo(end, done);
+    if (Apply(*edits)) ReadUpTo(end, done);
   });
 }
 

@@ -5,8 +5,8 @@
 // Owns:    a place in the timer. Borrows the rest; it outlives this.
 // Threads: thread-safe. Edits are applied on the executor; one read is under way at a time.
 // Life:    Start and Pause in turns; Stop (or the destructor).
-// Fails:   a journal that does not answer is asked again, with one logged line. Edits that are
-//          missing, or that do not apply, end it: `on_failure` is told, and the process should end.
+// Fails:   a journal that does not answer is asked again, with one logged line. What will not
+//          pass ends it, and one of the two callbacks for that is told.
 #pragma once
 
 #include <functional>
@@ -31,7 +31,9 @@ class LogFollower {
     Executor* executor = nullptr;
     // The end of the log was reached, for the first time since Start.
     std::function<void()> on_end_reached;
-    std::function<void(Status)> on_failure;
+    // Both as in HaRole::Dependencies.
+    std::function<void(Status)> on_needs_image;
+    std::function<void(Status)> on_needs_operator;
   };
 
   explicit LogFollower(Dependencies dependencies);
@@ -47,6 +49,8 @@ class LogFollower {
  private:
   void Look() EXCLUDES(mu_);
   void Read(std::function<void(StatusOr<LoggedEdits>)> next);
+  // False when that has ended the following.
+  bool Apply(const LoggedEdits& edits);
   void Take(const StatusOr<LoggedEdits>& edits) EXCLUDES(mu_);
 
   const Dependencies deps_;

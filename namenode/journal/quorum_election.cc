@@ -174,8 +174,8 @@ void QuorumJournal::FailedLocked(Outbox* out) {
   const bool unformed = std::ranges::all_of(
       members_, [](const Member& member) { return member.known && !member.state.admitted; });
   const Status why = NoMajorityLocked();
-  if (candidacy_.done != nullptr && (unformed || why.code() == Code::kFailedPrecondition ||
-                                     clock_->Now() >= candidacy_.give_up_at)) {
+  if (candidacy_.done != nullptr &&
+      (unformed || !CheckAreOursLocked().ok() || clock_->Now() >= candidacy_.give_up_at)) {
     out->push_back([done = std::exchange(candidacy_.done, nullptr), why] { done(why); });
   }
   if (lapsed_ || candidacy_.done != nullptr) {
@@ -193,23 +193,23 @@ void QuorumJournal::WaitLocked(int divisor) {
   candidacy_.until = clock_->Now() + wait / divisor;
 }
 
-Status QuorumJournal::NoMajorityLocked() const {
+Status QuorumJournal::CheckAreOursLocked() const {
   if (membership_.number != 0 && membership_.members.size() != members_.size()) {
     return FailedPreconditionError("the quorum has " + std::to_string(membership_.members.size()) +
                                    " JournalNodes, and dfs.namenode.shared.edits.dir names " +
                                    std::to_string(members_.size()) + ": it has to name them all");
   }
+  return foreign_.CheckMostAreOurs();
+}
+
+Status QuorumJournal::NoMajorityLocked() const {
+  RETURN_IF_ERROR(CheckAreOursLocked());
   std::string each;
   for (const Member& member : members_) {
     each += "; " + member.peer->name() + ": " +
             (member.trouble.empty() ? std::string("it is ready") : member.trouble);
   }
-  const std::string text = "no majority of the JournalNodes lets us write the edit log" + each;
-  const auto foreign = static_cast<size_t>(std::ranges::count_if(members_, &Member::foreign));
-  if (foreign < majority()) return UnavailableError(text);
-  return FailedPreconditionError(
-      text + "; this NameNode belongs to " + options_.cluster_id +
-      ": correct dfs.namenode.shared.edits.dir or dfs.namenode.name.dir");
+  return UnavailableError("no majority of the JournalNodes lets us write the edit log" + each);
 }
 
 // ---- the votes that a turn rests on ------------------------------------------------------------

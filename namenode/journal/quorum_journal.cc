@@ -20,7 +20,8 @@ QuorumJournal::QuorumJournal(QuorumJournalOptions options,
     : options_(std::move(options)),
       clock_(clock),
       peers_(std::move(journals)),
-      reader_(&peers_, clock),
+      foreign_(peers_.size()),
+      reader_(&peers_, &foreign_, clock),
       members_(peers_.size()),
       random_(random) {
   for (size_t i = 0; i < peers_.size(); ++i) members_[i].peer = peers_[i].get();
@@ -118,6 +119,7 @@ void QuorumJournal::OnAnswer(size_t i, const Sent& sent, const StatusOr<JournalA
     Member& member = members_[i];
     // What a journal of another cluster has promised, and to whom, is nothing to us.
     member.foreign = answer.ok() && answer->verdict == JournalVerdict::kForeign;
+    foreign_.Note(member.peer->name(), member.foreign ? answer->detail : "");
     const bool current = answer.ok() && !member.foreign && NoteStateLocked(i, sent, answer->state);
     if (current && answer->verdict == JournalVerdict::kOk && sent.turn == turns_ &&
         sent.number > released_at_ && sent.kind != JournalRequest::Kind::kAsk &&
@@ -199,6 +201,12 @@ void QuorumJournal::Append(JournalBatch batch, std::function<void(Status)> done)
 void QuorumJournal::PurgeUpTo(TxId last) {
   MutexLock lock(mu_);
   purge_ = std::max(purge_, last);
+}
+
+JournalObstacle QuorumJournal::obstacle() const {
+  MutexLock lock(mu_);
+  if (older_than_image_ || !CheckAreOursLocked().ok()) return JournalObstacle::kWrongLog;
+  return reader_.met_purged() ? JournalObstacle::kEditsPurged : JournalObstacle::kPassing;
 }
 
 bool QuorumJournal::low_on_room() const {

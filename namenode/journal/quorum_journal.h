@@ -93,6 +93,7 @@ class QuorumJournal final : public Journal {
   void Read(TxId after, std::function<void(StatusOr<LoggedEdits>)> done) override EXCLUDES(mu_);
   void Append(JournalBatch batch, std::function<void(Status)> done) override EXCLUDES(mu_);
   void PurgeUpTo(TxId last) override EXCLUDES(mu_);
+  JournalObstacle obstacle() const override EXCLUDES(mu_);
   // A majority is.
   bool low_on_room() const override EXCLUDES(mu_);
 
@@ -193,6 +194,7 @@ class QuorumJournal final : public Journal {
   void EndTurnLocked(const Status& why, Outbox* out) REQUIRES(mu_);
   void ReleaseLocked(uint64_t epoch, Outbox* out) REQUIRES(mu_);
   void WaitLocked(int divisor) REQUIRES(mu_);
+  Status CheckAreOursLocked() const REQUIRES(mu_);
   Status NoMajorityLocked() const REQUIRES(mu_);
   TimePoint LeaseUntilLocked() const REQUIRES(mu_);
   void PublishLeaseLocked() REQUIRES(mu_);
@@ -222,6 +224,7 @@ class QuorumJournal final : public Journal {
   const QuorumJournalOptions options_;
   const Clock* const clock_;
   const std::vector<std::unique_ptr<JournalPeer>> peers_;
+  ForeignJournals foreign_;
   QuorumReader reader_;
 
   mutable Mutex mu_;
@@ -249,6 +252,7 @@ class QuorumJournal final : public Journal {
   TxId append_last_ GUARDED_BY(mu_);
   bool crowded_ GUARDED_BY(mu_) = false;                     // the last batch was
   std::function<void(Status)> append_done_ GUARDED_BY(mu_);  // empty: no Append is under way
+  bool older_than_image_ GUARDED_BY(mu_) = false;            // as Recover has found the log
   Recovery recovery_ GUARDED_BY(mu_);
   QuorumCounters counters_ GUARDED_BY(mu_);
 

@@ -36,12 +36,12 @@ struct QuorumReader::Reading {
   std::vector<size_t> sources;  // not asked yet, the best one last
   Done done;
   Status failure;
-  size_t foreign = 0;  // journals that are of another cluster
 
   bool purged() const { return failure.code() == Code::kDataLoss; }
 };
 
 void QuorumReader::Read(JournalReadRequest request, std::vector<size_t> sources, Done done) {
+  met_purged_ = false;
   std::vector<size_t> rank(journals_.size());
   {
     MutexLock lock(mu_);
@@ -63,7 +63,10 @@ void QuorumReader::Heard(size_t journal) {
 }
 
 void QuorumReader::AskNext(const std::shared_ptr<Reading>& reading) {
-  if (reading->sources.empty()) return reading->done(reading->failure);
+  if (reading->sources.empty()) {
+    met_purged_ = reading->purged();
+    return reading->done(reading->failure);
+  }
   const size_t journal = reading->sources.back();
   reading->sources.pop_back();
   journals_[journal]->Read(reading->request, [this, reading, journal,
@@ -74,12 +77,9 @@ void QuorumReader::AskNext(const std::shared_ptr<Reading>& reading) {
 
 void QuorumReader::Take(const std::shared_ptr<Reading>& reading, size_t journal,
                         const StatusOr<JournalEdits>& edits) {
-  if (edits.status().code() == Code::kFailedPrecondition &&
-      ++reading->foreign > journals_.size() / 2) {
-    return reading->done(FailedPreconditionError(
-        journals_[journal]->name() + ": " + edits.status().message() +
-        "; correct dfs.namenode.shared.edits.dir or dfs.namenode.name.dir"));
-  }
+  const bool foreign = edits.status().code() == Code::kFailedPrecondition;
+  foreign_->Note(journals_[journal]->name(), foreign ? edits.status().message() : "");
+  if (const Status ours = foreign_->CheckMostAreOurs(); !ours.ok()) return reading->done(ours);
   // Damage on one journal's disk must not pass for edits that are gone.
   StatusOr<LoggedEdits> logged = edits.ok() ? Unpack(*edits, reading->request.after)
                                             : UnavailableError(edits.status().message());

@@ -3,12 +3,13 @@
 // It stays with the journal that had news last time. One that has failed is asked last until it is
 // heard of again, so that a journal that stands still costs its time limit once.
 //
-// Owns:    nothing; the peers and the clock outlive it.
+// Owns:    nothing; what it is given outlives it.
 // Threads: thread-safe. One Read is under way at a time; `done` comes without a lock.
 // Fails:   kDataLoss when the edits were purged; kFailedPrecondition when most journals are of
 //          another cluster; else kUnavailable with what the last journal has said.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <vector>
@@ -17,6 +18,7 @@
 #include "common/concurrent/executor.h"
 #include "common/concurrent/mutex.h"
 #include "namenode/edits/journal.h"
+#include "namenode/journal/foreign_journals.h"
 #include "namenode/journal/journal_peer.h"
 
 namespace tusk::namenode {
@@ -25,8 +27,9 @@ class QuorumReader {
  public:
   using Done = std::function<void(StatusOr<LoggedEdits>)>;
 
-  QuorumReader(const std::vector<std::unique_ptr<JournalPeer>>* journals, const Clock* clock)
-      : journals_(*journals), clock_(clock), shunned_until_(journals->size()) {}
+  QuorumReader(const std::vector<std::unique_ptr<JournalPeer>>* journals, ForeignJournals* foreign,
+               const Clock* clock)
+      : journals_(*journals), foreign_(foreign), clock_(clock), shunned_until_(journals->size()) {}
   ~QuorumReader() { guard_->Stop(); }
 
   // `sources` are the indexes of the journals that may be asked. Where the request knows of edits
@@ -34,6 +37,8 @@ class QuorumReader {
   void Read(JournalReadRequest request, std::vector<size_t> sources, Done done) EXCLUDES(mu_);
   // The journal has answered somebody.
   void Heard(size_t journal) EXCLUDES(mu_);
+  // Whether the last Read has failed because its edits were purged.
+  bool met_purged() const { return met_purged_; }
 
  private:
   struct Reading;
@@ -43,8 +48,10 @@ class QuorumReader {
             const StatusOr<JournalEdits>& edits) EXCLUDES(mu_);
 
   const std::vector<std::unique_ptr<JournalPeer>>& journals_;
+  ForeignJournals* const foreign_;
   const Clock* const clock_;
 
+  std::atomic<bool> met_purged_{false};
   Mutex mu_;
   size_t preferred_ GUARDED_BY(mu_) = 0;
   std::vector<TimePoint> shunned_until_ GUARDED_BY(mu_);

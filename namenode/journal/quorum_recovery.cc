@@ -36,6 +36,7 @@ void QuorumJournal::Recover(TxId known, std::function<void(StatusOr<TxId>)> done
     if (turn_ != Turn::kBegun || !HoldsLease() || voters < majority()) {
       refused = Fenced();
     } else if (best != nullptr && best->promise.last.txid < known) {
+      older_than_image_ = true;
       refused = DataLossError(
           "the journals end with edit " + std::to_string(best->promise.last.txid.value()) +
           ", but the image holds edits up to " + std::to_string(known.value()) +

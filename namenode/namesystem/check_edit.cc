@@ -232,7 +232,8 @@ Status CheckEdit(const edits::EditOp& op, const NamespaceState& state) {
     case edits::EditOp::OP_NOT_SET:
       break;
   }
-  return UnimplementedError("an edit of a kind this program does not know: a later Tusk wrote it");
+  return UnimplementedError("an edit of a kind this program does not know: a later Tusk wrote it",
+                            Reason::kIncorrectVersion);
 }
 
 }  // namespace tusk::namenode

@@ -67,7 +67,6 @@ void BeginAgainAsStandby(const Status& why) {
 
 // Edits are gone that our image does not hold, or the two do not belong together.
 void BeginAgainWithAnothersImage(const Status& why) {
-  if (why.code() != Code::kDataLoss) return EndProcess(why);
   LOG_ERROR("the shared edit log cannot be followed: {}; taking the image of another NameNode",
             why);
   ExecuteAgain(BeginAgain::kWithAnothersImage);
@@ -263,7 +262,8 @@ class NamenodeServer::Parts final : public LogGate {
         .newest_epoch_known = [this] { return link_->newest_epoch_known(); },
         .announce_turn = [this](uint64_t epoch) { link_->BeginTurn(epoch); },
         .on_unconfirmed = [this] { gate_->RefuseAll(); },
-        .on_failure = FatalOr(BeginAgainWithAnothersImage),
+        .on_needs_image = FatalOr(BeginAgainWithAnothersImage),
+        .on_needs_operator = FatalOr(EndProcess),
         .ask_others =
             [this](std::function<void(bool)> answer) { others_->AskActive(std::move(answer)); }});
   }

@@ -128,24 +128,27 @@ void SimNamenode::Start() {
                    }});
   life.gate = std::make_unique<namenode::AnswerGate>(
       life.namesystem.get(), [this] { return namenode::MayAnswer(life_->role->state()); });
-  life.role = std::make_unique<HaRole>(HaRole::Dependencies{
-      .journal = life.journal.get(),
-      .namesystem = life.namesystem.get(),
-      .blocks = life.blocks.get(),
-      .clock = &clock_,
-      .timer = &timer_,
-      .executor = &life.executor,
-      .newest_epoch_known = [this] { return newest_epoch_known_; },
-      .announce_turn = [this](uint64_t epoch) { BeginTurn(epoch); },
-      .on_unconfirmed = [this] { life_->gate->RefuseAll(); },
-      .on_failure =
-          [this](const Status& why) { run_->Violated(name_ + " cannot go on: " + why.message()); },
-      .ask_others =
-          [this](const std::function<void(bool)>& answer) {
-            AskOther([answer](const StatusOr<namenode::Standing>& other) {
-              answer(other.ok() && other->leads);
-            });
-          }});
+  const auto stuck = [this](const Status& why) {
+    run_->Violated(name_ + " cannot go on: " + why.message());
+  };
+  life.role = std::make_unique<HaRole>(
+      HaRole::Dependencies{.journal = life.journal.get(),
+                           .namesystem = life.namesystem.get(),
+                           .blocks = life.blocks.get(),
+                           .clock = &clock_,
+                           .timer = &timer_,
+                           .executor = &life.executor,
+                           .newest_epoch_known = [this] { return newest_epoch_known_; },
+                           .announce_turn = [this](uint64_t epoch) { BeginTurn(epoch); },
+                           .on_unconfirmed = [this] { life_->gate->RefuseAll(); },
+                           .on_needs_image = stuck,
+                           .on_needs_operator = stuck,
+                           .ask_others =
+                               [this](const std::function<void(bool)>& answer) {
+                                 AskOther([answer](const StatusOr<namenode::Standing>& other) {
+                                   answer(other.ok() && other->leads);
+                                 });
+                               }});
   life.peers = std::make_unique<namenode::PeerWatch>(namenode::PeerWatch::Dependencies{
       .others = {[this](const auto& answer) { AskOther(answer); }},
       .role = life.role.get(),

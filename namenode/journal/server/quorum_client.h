@@ -61,6 +61,7 @@ class QuorumClient final : public Journal {
   bool low_on_room() const override;
   bool HoldsLease() const override;
   void GiveUp() override;
+  JournalObstacle obstacle() const override { return quorum_->obstacle(); }
   void Hurry() override { quorum_->Hurry(); }
   bool turns_last() const override { return true; }
 
