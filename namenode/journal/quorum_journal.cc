@@ -22,43 +22,18 @@ QuorumJournal::QuorumJournal(QuorumJournalOptions options,
       peers_(std::move(journals)),
       foreign_(peers_.size()),
       reader_(&peers_, &foreign_, clock),
-      members_(peers_.size()),
-      random_(random) {
-  for (size_t i = 0; i < peers_.size(); ++i) members_[i].peer = peers_[i].get();
+      roster_(peers_, &foreign_, clock,
+              [this, guard = guard_](size_t i, const SentCall& sent, const auto& answer) {
+                guard->Wrap([&] { OnAnswer(i, sent, answer); })();
+              }),
+      election_(&options_, &roster_, &counters_, clock, random),
+      feeds_(peers_.size()) {
   timer_ = timer->Every(options_.tick, [this] { Tick(); });
 }
 
 QuorumJournal::~QuorumJournal() {
   timer_.Cancel();
   guard_->Stop();
-}
-
-std::string QuorumJournal::Refusal(const JournalAnswer& answer) {
-  switch (answer.verdict) {
-    case JournalVerdict::kOk:
-      return answer.state.admitted
-                 ? ""
-                 : "it is empty and does not count yet (a new cluster: tusk namenode "
-                   "-initializeSharedEdits; most disks lost: tusk journalnode -replace -force)";
-    case JournalVerdict::kVoteGiven:
-      return "it has given its vote to " + answer.state.process;
-    case JournalVerdict::kNewerEpoch:
-      return "it has promised epoch " + std::to_string(answer.state.epoch) + " to " +
-             answer.state.process;
-    case JournalVerdict::kReleased:
-      return "the vote was given back";
-    case JournalVerdict::kOldMembership:
-      return "another journal has been admitted meanwhile";
-    case JournalVerdict::kOtherMember:
-      return "its directory is another one now";
-    case JournalVerdict::kMissingEdits:
-      return "it lacks edits";
-    case JournalVerdict::kNotEmpty:
-    case JournalVerdict::kForeign:
-    case JournalVerdict::kCannotWrite:
-      return answer.detail;
-  }
-  return "it gives an answer that this program does not know";
 }
 
 Status QuorumJournal::Fenced() {
@@ -73,12 +48,8 @@ void QuorumJournal::Tick() {
   Outbox out;
   {
     MutexLock lock(mu_);
-    const TimePoint now = clock_->Now();
-    if (turn_ != Turn::kNone && !lapsed_ && now >= LeaseUntilLocked()) LapsedLocked(&out);
-    if (candidacy_.phase != Phase::kNone && now >= candidacy_.until) {
-      candidacy_.phase == Phase::kWaiting ? AskLocked(&out) : FailedLocked(&out);
-    }
-    if (turn_ == Turn::kReadingTail && !recovery_.busy && now >= recovery_.next) {
+    election_.Tick(&out);
+    if (log_ == Log::kReadingTail && !recovery_.busy && clock_->Now() >= recovery_.next) {
       ReadTailLocked(&out);
     }
     FeedAllLocked(/*tick=*/true, &out);
@@ -86,91 +57,111 @@ void QuorumJournal::Tick() {
   Run(out);
 }
 
-// ---- calls and answers -------------------------------------------------------------------------
-
-void QuorumJournal::CallLocked(size_t i, JournalRequest request, Sent sent, Outbox* out) {
-  request.cluster_id = options_.cluster_id;
-  request.process = process_;
-  request.membership = membership_;
-  sent.kind = request.kind;
-  sent.number = ++calls_;
-  sent.at = clock_->Now();
-  sent.turn = turns_;
-  sent.epoch = request.epoch;
-  sent.committed = request.committed;
-  if (request.kind == JournalRequest::Kind::kAppend ||
-      request.kind == JournalRequest::Kind::kAdmit) {
-    members_[i].busy = sent.number;
-    members_[i].coming = sent.last;
-  }
-  out->push_back([this, i, sent, request = std::move(request), peer = members_[i].peer,
-                  guard = guard_]() mutable {
-    peer->Call(std::move(request), [this, i, sent, guard](const StatusOr<JournalAnswer>& answer) {
-      guard->Wrap([&] { OnAnswer(i, sent, answer); })();
-    });
-  });
-}
-
-void QuorumJournal::OnAnswer(size_t i, const Sent& sent, const StatusOr<JournalAnswer>& answer) {
+void QuorumJournal::OnAnswer(size_t i, const SentCall& sent,
+                             const StatusOr<JournalAnswer>& answer) {
   if (answer.ok()) reader_.Heard(i);
   Outbox out;
   {
     MutexLock lock(mu_);
-    Member& member = members_[i];
-    // What a journal of another cluster has promised, and to whom, is nothing to us.
-    member.foreign = answer.ok() && answer->verdict == JournalVerdict::kForeign;
-    foreign_.Note(member.peer->name(), member.foreign ? answer->detail : "");
-    const bool current = answer.ok() && !member.foreign && NoteStateLocked(i, sent, answer->state);
-    if (current && answer->verdict == JournalVerdict::kOk && sent.turn == turns_ &&
-        sent.number > released_at_ && sent.kind != JournalRequest::Kind::kAsk &&
-        sent.kind != JournalRequest::Kind::kRelease) {
-      // An eighth is for clocks that do not run alike.
-      member.vote_until = std::max(member.vote_until, sent.at + answer->state.lease * 7 / 8);
+    Feed& feed = feeds_[i];
+    const QuorumRoster::Heard heard = roster_.Hear(i, sent, answer);
+    if (heard == QuorumRoster::Heard::kNewDirectory) {
+      feed.held = feed.told_committed = feed.owed = TxId(0);
+      election_.ForgetVote(i);
     }
-    if (member.busy == sent.number) member.busy = 0;
-    switch (sent.kind) {
-      case JournalRequest::Kind::kAsk:
-      case JournalRequest::Kind::kPromise:
-        OnVoteLocked(i, sent, current, answer, &out);
-        break;
-      case JournalRequest::Kind::kAppend:
-      case JournalRequest::Kind::kAdmit:
-        if (sent.turn == turns_) OnAppendedLocked(i, sent, current, answer, &out);
-        break;
-      case JournalRequest::Kind::kRelease:
-      case JournalRequest::Kind::kForm:
-      case JournalRequest::Kind::kRebuild:
-        break;
+    const bool current = heard != QuorumRoster::Heard::kNothing;
+    const bool yes = current && answer->verdict == JournalVerdict::kOk;
+    if (yes) election_.RenewVote(i, sent, answer->state.lease);
+    if (feed.busy == sent.number) feed.busy = 0;
+    if (sent.round != 0) {
+      if (election_.TakeVote(i, sent, yes, answer, &out)) WonLocked(&out);
+    } else if (sent.kind == JournalRequest::Kind::kAsk) {
+      if (yes && feed.refuses) election_.WinBack(&out);
+    } else if (sent.kind != JournalRequest::Kind::kRelease && sent.turn == election_.turn()) {
+      OnAppendedLocked(i, sent, current, answer, &out);
     }
-    if (turn_ != Turn::kNone && IsLostLocked()) EndTurnLocked(Fenced(), &out);
-    PublishLeaseLocked();
+    if (election_.IsLost()) EndTurnLocked(Fenced(), &out);
+    lease_until_ = election_.LeaseUntil();
   }
   Run(out);
 }
 
-bool QuorumJournal::NoteStateLocked(size_t i, const Sent& sent, const JournalState& state) {
-  Member& member = members_[i];
-  if (member.known && state.member != member.state.member) {
-    // Who answers what was asked after we knew another one is the newer of the two.
-    if (sent.number <= member.learnt) return false;
-    member.held = member.told_committed = member.owed = TxId(0);
-    member.vote_until = TimePoint();
-    member.vote = Vote::kNo;
-    member.elected = false;
-    member.known = false;
+// ---- turns -------------------------------------------------------------------------------------
+
+void QuorumJournal::TakeEpoch(uint64_t above, std::function<void(StatusOr<uint64_t>)> done) {
+  Outbox out;
+  {
+    MutexLock lock(mu_);
+    if (!election_.has_turn()) std::ranges::fill(feeds_, Feed());
+    election_.Stand(above, std::move(done), &out);
   }
-  if (!member.known) {
-    member.known = true;
-    member.learnt = calls_;
-    member.told_state = 0;
+  Run(out);
+}
+
+void QuorumJournal::GiveUp() {
+  Outbox out;
+  {
+    MutexLock lock(mu_);
+    if (!election_.has_turn() && !election_.standing()) return;
+    EndTurnLocked(CancelledError("the NameNode gives the edit log up"), &out);
   }
-  if (sent.number > member.told_state) {
-    member.told_state = sent.number;
-    member.state = state;
+  Run(out);
+}
+
+void QuorumJournal::Hurry() {
+  Outbox out;
+  {
+    MutexLock lock(mu_);
+    election_.Hurry(&out);
   }
-  highest_epoch_ = std::max({highest_epoch_, state.epoch, state.last.epoch});
-  if (state.membership.number > membership_.number) membership_ = state.membership;
-  return true;
+  Run(out);
+}
+
+bool QuorumJournal::HoldsLease() const {
+  return clock_->Now() < lease_until_.load();
+}
+
+void QuorumJournal::WonLocked(Outbox* out) {
+  if (log_ == Log::kClosed) {
+    election_.NoteElectors();
+  } else if (election_.VoterIsAheadOf(log_ == Log::kOpen ? window_.last() : recovery_.end)) {
+    return EndTurnLocked(Fenced(), out);  // somebody has written meanwhile
+  } else {
+    ++counters_.continued;
+  }
+  election_.Accept(out);
+  if (log_ == Log::kOpen) LogAgainLocked();
+  const TimePoint now = clock_->Now();
+  for (Feed& feed : feeds_) {
+    feed.refuses = false;
+    feed.next = now;
+    feed.next_beat = now + options_.heartbeat;
+  }
+  FeedAllLocked(/*tick=*/false, out);
+}
+
+// Our edits that are not known to be committed are logged again under the new epoch: it is the last
+// one's epoch that says which log is the newest. Those of writers before us are left as they are:
+// they may have been acknowledged, and a journal that stops while it replaces them loses them.
+void QuorumJournal::LogAgainLocked() {
+  const TxId kept = std::max(committed_, TxId(first_.value() - 1));
+  window_.Renew(kept, election_.epoch());
+  for (Feed& feed : feeds_) feed.held = std::min(feed.held, kept);
+}
+
+void QuorumJournal::EndTurnLocked(const Status& why, Outbox* out) {
+  election_.End(why, out);
+  lease_until_ = TimePoint();
+  log_ = Log::kClosed;
+  begins_ = false;
+  window_.Begin({});
+  recovery_.busy = false;
+  if (append_done_ != nullptr) {
+    out->push_back([done = std::exchange(append_done_, nullptr), why] { done(why); });
+  }
+  if (recovery_.done != nullptr) {
+    out->push_back([done = std::exchange(recovery_.done, nullptr), why] { done(why); });
+  }
 }
 
 // ---- edits to the journals ---------------------------------------------------------------------
@@ -179,7 +170,7 @@ void QuorumJournal::Append(JournalBatch batch, std::function<void(Status)> done)
   Outbox out;
   {
     MutexLock lock(mu_);
-    if (turn_ != Turn::kOpen) {
+    if (log_ != Log::kOpen) {
       out.push_back([done = std::move(done)] { done(Fenced()); });
     } else if (batch.first != TxId(window_.last().txid.value() + 1)) {
       // The caller has read edits that are not ours.
@@ -187,7 +178,8 @@ void QuorumJournal::Append(JournalBatch batch, std::function<void(Status)> done)
       out.push_back([done = std::move(done)] { done(Fenced()); });
     } else {
       CHECK(append_done_ == nullptr);
-      if (epoch_ != told_epoch_) batch.frames = WithEpoch(batch.frames, TxId(0), epoch_);
+      if (election_.epoch() != election_.told_epoch())
+        batch.frames = WithEpoch(batch.frames, TxId(0), election_.epoch());
       CHECK(window_.Add(batch.frames));
       append_last_ = batch.last;
       crowded_ = batch.last.value() - batch.first.value() + 1 >= options_.crowded_edits;
@@ -205,16 +197,16 @@ void QuorumJournal::PurgeUpTo(TxId last) {
 
 JournalObstacle QuorumJournal::obstacle() const {
   MutexLock lock(mu_);
-  if (older_than_image_ || !CheckAreOursLocked().ok()) return JournalObstacle::kWrongLog;
+  if (older_than_image_ || !roster_.CheckAreOurs().ok()) return JournalObstacle::kWrongLog;
   return reader_.met_purged() ? JournalObstacle::kEditsPurged : JournalObstacle::kPassing;
 }
 
 bool QuorumJournal::low_on_room() const {
   MutexLock lock(mu_);
-  const auto low = std::count_if(members_.begin(), members_.end(), [](const Member& member) {
+  const auto low = std::ranges::count_if(roster_.members(), [](const auto& member) {
     return member.known && member.state.low_on_room;
   });
-  return members_.size() - static_cast<size_t>(low) < majority();
+  return feeds_.size() - static_cast<size_t>(low) < majority();
 }
 
 QuorumCounters QuorumJournal::counters() const {
@@ -222,11 +214,18 @@ QuorumCounters QuorumJournal::counters() const {
   return counters_;
 }
 
+// `last` is the last edit that the request carries.
+void QuorumJournal::SendLocked(size_t i, JournalRequest request, TxId last, Outbox* out) {
+  election_.Call(i, std::move(request), {.last = last}, out);
+  feeds_[i].busy = roster_.last_call();
+  feeds_[i].coming = last;
+}
+
 void QuorumJournal::FeedAllLocked(bool tick, Outbox* out) {
   // Those that were quickest with the last batch come first.
   for (const bool quick : {true, false}) {
-    for (size_t i = 0; i < members_.size(); ++i) {
-      if ((members_[i].held >= committed_) == quick) FeedLocked(i, tick, out);
+    for (size_t i = 0; i < feeds_.size(); ++i) {
+      if ((feeds_[i].held >= committed_) == quick) FeedLocked(i, tick, out);
     }
   }
 }
@@ -234,102 +233,103 @@ void QuorumJournal::FeedAllLocked(bool tick, Outbox* out) {
 // Whether a majority has the last edit, or has it on its way.
 bool QuorumJournal::MajorityIsFedLocked() const {
   size_t fed = 0;
-  for (const Member& member : members_) {
-    const TxId upto = std::max(member.held, member.busy != 0 ? member.coming : TxId(0));
-    if (upto >= window_.last().txid && member.trouble.empty() && CountsLocked(member, member.state))
-      ++fed;
+  for (size_t i = 0; i < feeds_.size(); ++i) {
+    const Feed& feed = feeds_[i];
+    const TxId upto = std::max(feed.held, feed.busy != 0 ? feed.coming : TxId(0));
+    if (upto >= window_.last().txid && roster_[i].trouble.empty() && roster_.Counts(i)) ++fed;
   }
   return fed >= majority();
 }
 
 void QuorumJournal::FeedLocked(size_t i, bool tick, Outbox* out) {
-  Member& member = members_[i];
+  const QuorumRoster::Member& member = roster_[i];
+  Feed& feed = feeds_[i];
   const TimePoint now = clock_->Now();
-  if (turn_ == Turn::kNone || lapsed_ || member.busy != 0 || now < member.next) return;
-  if (member.refuses) {  // won back once it would give its vote
-    if (!tick || candidacy_.phase != Phase::kNone) return;
-    member.next = now + options_.heartbeat;
-    CallLocked(i, {.kind = JournalRequest::Kind::kAsk}, {}, out);
+  if (!election_.has_votes() || feed.busy != 0 || now < feed.next) return;
+  if (feed.refuses) {  // won back once it would give its vote
+    if (!tick || election_.standing()) return;
+    feed.next = now + options_.heartbeat;
+    election_.Call(i, {.kind = JournalRequest::Kind::kAsk}, {}, out);
     return;
   }
   if (crowded_ && !tick && MajorityIsFedLocked()) return;
-  JournalRequest request{.kind = JournalRequest::Kind::kAppend, .epoch = epoch_};
-  Sent sent;
-  if (turn_ == Turn::kOpen && member.known) {
+  JournalRequest request{.kind = JournalRequest::Kind::kAppend, .epoch = election_.epoch()};
+  TxId last;
+  if (log_ == Log::kOpen && member.known) {
     request.member = member.state.member;
     const TxId before = window_.before().txid;
-    if (begins_ && member.state.empty) member.held = std::max(member.held, before);
-    const bool lags = member.held < before;
+    if (begins_ && member.state.empty) feed.held = std::max(feed.held, before);
+    const bool lags = feed.held < before;
     if (lags) request.catch_up = SourceForLocked(i);
     // It may hold what lies before the window, while no living peer knows that to be committed.
-    const bool may_fit = !lags || (member.state.last.txid >= before && now >= member.next_beat);
-    if (may_fit && std::max(member.held, before) < window_.last().txid) {
-      EditWindow::Part part = window_.Behind(member.held, options_.message_bytes);
+    const bool may_fit = !lags || (member.state.last.txid >= before && now >= feed.next_beat);
+    if (may_fit && std::max(feed.held, before) < window_.last().txid) {
+      EditWindow::Part part = window_.Behind(feed.held, options_.message_bytes);
       request.before = part.before;
       request.begins = begins_;
       request.frames = std::move(part.frames);
-      sent.last = part.last;
+      last = part.last;
     }
-    request.committed = std::min(committed_, std::max(member.held, sent.last));
+    request.committed = std::min(committed_, std::max(feed.held, last));
     request.purge = std::min(purge_, committed_);
   }
-  const bool news = tick && member.told_committed < request.committed;
-  if (request.frames.empty() && !news && now < member.next_beat) return;
+  const bool news = tick && feed.told_committed < request.committed;
+  if (request.frames.empty() && !news && now < feed.next_beat) return;
   if (!request.catch_up.empty()) ++counters_.catch_ups;
-  member.next_beat = now + options_.heartbeat;
-  CallLocked(i, std::move(request), sent, out);
+  feed.next_beat = now + options_.heartbeat;
+  SendLocked(i, std::move(request), last, out);
 }
 
 // The one that knows the most edits to be committed.
 std::string QuorumJournal::SourceForLocked(size_t i) const {
-  const Member* best = nullptr;
-  for (const Member& member : members_) {
-    if (&member == &members_[i] || !member.known || !member.trouble.empty()) continue;
+  const QuorumRoster::Member* best = nullptr;
+  for (const QuorumRoster::Member& member : roster_.members()) {
+    if (&member == &roster_[i] || !member.known || !member.trouble.empty()) continue;
     if (best == nullptr || member.state.committed > best->state.committed) best = &member;
   }
   return best == nullptr ? "" : best->peer->name();
 }
 
-void QuorumJournal::OnAppendedLocked(size_t i, const Sent& sent, bool current,
+void QuorumJournal::OnAppendedLocked(size_t i, const SentCall& sent, bool current,
                                      const StatusOr<JournalAnswer>& answer, Outbox* out) {
-  Member& member = members_[i];
+  Feed& feed = feeds_[i];
   const TimePoint now = clock_->Now();
-  if (!answer.ok() || member.foreign) {
-    member.trouble = answer.ok() ? answer->detail : answer.status().message();
-    member.next = now + options_.heartbeat;
+  if (!answer.ok() || answer->verdict == JournalVerdict::kForeign) {
+    roster_.NoteTrouble(i, answer);
+    feed.next = now + options_.heartbeat;
     return;
   }
-  if (current && turn_ != Turn::kNone) {
+  if (current && election_.has_turn()) {
     const JournalState& state = answer->state;
-    member.trouble = Refusal(*answer);
+    roster_.NoteTrouble(i, answer);
     // What is committed there is in our log only as long as the journal has promised nothing to others.
-    if (turn_ == Turn::kOpen && state.process == process_ && state.since <= epoch_) {
-      member.held = std::max(member.held, std::min(state.committed, window_.last().txid));
+    if (log_ == Log::kOpen && election_.IsLoyal(state)) {
+      feed.held = std::max(feed.held, std::min(state.committed, window_.last().txid));
     }
     switch (answer->verdict) {
       case JournalVerdict::kOk:
         if (sent.kind == JournalRequest::Kind::kAdmit) {
           ++counters_.admissions;
-          out->push_back([name = member.peer->name(), upto = member.held] {
+          out->push_back([name = peers_[i]->name(), upto = feed.held] {
             LOG_INFO("journal {} holds everything again and counts last_txid={}", name, upto);
           });
         }
         // What was sent under an older epoch was replaced.
-        if (sent.epoch == epoch_) member.held = std::max(member.held, sent.last);
-        member.told_committed = std::max(member.told_committed, sent.committed);
+        if (sent.epoch == election_.epoch()) feed.held = std::max(feed.held, sent.last);
+        feed.told_committed = std::max(feed.told_committed, sent.committed);
         break;
       case JournalVerdict::kMissingEdits:
-        member.held = std::min(state.committed, window_.last().txid);
+        feed.held = std::min(state.committed, window_.last().txid);
         break;
       case JournalVerdict::kNewerEpoch:
       case JournalVerdict::kReleased:
-        if (sent.epoch == epoch_) member.refuses = true;
+        if (sent.epoch == election_.epoch()) feed.refuses = true;
         break;
       case JournalVerdict::kOldMembership:
       case JournalVerdict::kOtherMember:
         break;  // we know better now
       default:
-        member.next = now + options_.heartbeat;
+        feed.next = now + options_.heartbeat;
     }
     CommitLocked(out);
     AdmitLocked(i, out);
@@ -338,12 +338,13 @@ void QuorumJournal::OnAppendedLocked(size_t i, const Sent& sent, bool current,
 }
 
 void QuorumJournal::CommitLocked(Outbox* out) {
-  if (turn_ != Turn::kOpen) return;
+  if (log_ != Log::kOpen) return;
   std::vector<TxId> held;
   TxId all_have = window_.last().txid;
-  for (const Member& member : members_) {
-    if (CountsLocked(member, member.state)) held.push_back(member.held);
-    all_have = std::min(all_have, member.held);
+  for (size_t i = 0; i < feeds_.size(); ++i) {
+    const Feed& feed = feeds_[i];
+    if (roster_.Counts(i)) held.push_back(feed.held);
+    all_have = std::min(all_have, feed.held);
   }
   const size_t needed = kAnswersEarly.Chosen() ? 1 : majority();
   if (held.size() < needed) return;
@@ -362,6 +363,41 @@ void QuorumJournal::CommitLocked(Outbox* out) {
     out->push_back(
         [done = std::exchange(recovery_.done, nullptr), first = first_] { done(first); });
   }
+}
+
+// A journal with a new directory comes to count, by one step after each of its answers. First its id
+// takes the place of the lost one, on a majority of the others: from then on no candidate counts a
+// promise of the lost one. Then it has to hold all that the lost one may have helped to commit.
+void QuorumJournal::AdmitLocked(size_t i, Outbox* out) {
+  const QuorumRoster::Member& member = roster_[i];
+  Feed& feed = feeds_[i];
+  if (member.state.admitted) feed.owed = TxId(0);
+  if (log_ != Log::kOpen || !election_.has_votes() || committed_ < first_ || !member.known ||
+      member.state.admitted || feed.busy != 0 || feed.refuses || clock_->Now() < feed.next ||
+      roster_.membership().made_in_epoch() > election_.epoch()) {
+    return;
+  }
+  size_t agreeing = 0;
+  for (size_t other = 0; other < feeds_.size(); ++other) {
+    const JournalState& state = roster_[other].state;
+    if (roster_.Counts(other) && !feeds_[other].refuses && election_.IsLoyal(state) &&
+        state.membership.number == roster_.membership().number) {
+      ++agreeing;
+    }
+  }
+  if (agreeing < majority()) return;
+  if (!roster_.membership().Has(member.state.member)) {
+    roster_.ReplaceLost(i, election_.epoch());
+    for (Feed& other : feeds_) other.next_beat = TimePoint();
+    return;
+  }
+  if (feed.owed == TxId(0)) feed.owed = committed_;
+  if (feed.held < feed.owed) return;
+  SendLocked(i,
+             {.kind = JournalRequest::Kind::kAdmit,
+              .member = member.state.member,
+              .epoch = election_.epoch()},
+             TxId(0), out);
 }
 
 }  // namespace tusk::namenode

@@ -4,7 +4,7 @@ tusk_test(sim_test
                sim_journal.cc sim_namenode.cc sim_run.cc sim_writer.cc witness.cc world.cc
                ${PROJECT_SOURCE_DIR}/namenode/journal/journal_log.cc
                ${PROJECT_SOURCE_DIR}/namenode/journal/journal_node.cc
-               ${PROJECT_SOURCE_DIR}/namenode/journal/quorum_admission.cc
+               ${PROJECT_SOURCE_DIR}/namenode/journal/quorum_roster.cc
                ${PROJECT_SOURCE_DIR}/namenode/journal/quorum_journal.cc
           DEPS namenode_ha namenode_journal namenode_namesystem namenode_blocks common_kv common_testing
           LABELS unit TIMEOUT 1500)
