@@ -1,6 +1,7 @@
 #include "namenode/journal/quorum_admin.h"
 
 #include <algorithm>
+#include <deque>
 #include <optional>
 #include <set>
 #include <utility>
@@ -10,21 +11,29 @@
 namespace tusk::namenode {
 namespace {
 
-StatusOr<JournalAnswer> Ask(JournalPeer* journal, JournalRequest request) {
-  std::optional<StatusOr<JournalAnswer>> answer;
-  Notification answered;
-  journal->Call(std::move(request), [&](StatusOr<JournalAnswer> result) {
-    answer = std::move(result);
-    answered.Notify();
-  });
-  answered.Wait();
-  if (!answer->ok()) {
-    return UnavailableError("JournalNode " + journal->name() + " does not answer (" +
-                            answer->status().message() +
+// A call under way. Whoever makes one waits for it.
+class Question {
+ public:
+  Question(JournalPeer* journal, JournalRequest request) : journal_(journal) {
+    journal->Call(std::move(request), [this](StatusOr<JournalAnswer> answer) {
+      answer_ = std::move(answer);
+      answered_.Notify();
+    });
+  }
+
+  StatusOr<JournalAnswer> Wait() {
+    answered_.Wait();
+    if (answer_->ok()) return *answer_;
+    return UnavailableError("JournalNode " + journal_->name() + " does not answer (" +
+                            answer_->status().message() +
                             "): start it, or correct dfs.namenode.shared.edits.dir");
   }
-  return *std::move(answer);
-}
+
+ private:
+  JournalPeer* const journal_;
+  std::optional<StatusOr<JournalAnswer>> answer_;
+  Notification answered_;
+};
 
 Status Occupied(const JournalPeer& journal, const std::string& how) {
   return FailedPreconditionError("JournalNode " + journal.name() +
@@ -37,10 +46,11 @@ Status Occupied(const JournalPeer& journal, const std::string& how) {
 QuorumSurvey::QuorumSurvey(const std::vector<std::unique_ptr<JournalPeer>>* journals,
                            std::string cluster_id)
     : journals_(*journals), cluster_id_(std::move(cluster_id)) {
-  for (const auto& journal : journals_) {
-    answers_.push_back(
-        Ask(journal.get(), {.kind = JournalRequest::Kind::kAsk, .cluster_id = cluster_id_}));
-  }
+  // All are asked at once, so that those that stand still cost one time limit together.
+  const JournalRequest request{.kind = JournalRequest::Kind::kAsk, .cluster_id = cluster_id_};
+  std::deque<Question> questions;
+  for (const auto& journal : journals_) questions.emplace_back(journal.get(), request);
+  for (Question& question : questions) answers_.push_back(question.Wait());
 }
 
 bool QuorumSurvey::MajorityIsIntact() const {
@@ -130,12 +140,16 @@ Status QuorumSurvey::TellAll(JournalRequest request) const {
   for (size_t i = 0; i < journals_.size(); ++i) {
     // Only to the directory that was looked at: the node may have another one by now.
     request.member = answers_[i]->state.member;
-    ASSIGN_OR_RETURN(const JournalAnswer answer, Ask(journals_[i].get(), request));
+    ASSIGN_OR_RETURN(const JournalAnswer answer, Question(journals_[i].get(), request).Wait());
     // Once a majority counts, a NameNode may begin to write, and brings the others along itself.
-    const bool taken_along = answer.state.membership == request.membership;
+    const bool written_to = answer.verdict == JournalVerdict::kNewerEpoch ||
+                            answer.verdict == JournalVerdict::kNotEmpty;
+    const bool taken_along = written_to && answer.state.membership == request.membership;
     if (answer.verdict != JournalVerdict::kOk && !taken_along) {
-      return FailedPreconditionError("JournalNode " + journals_[i]->name() +
-                                     " does not take part: " + answer.detail);
+      return FailedPreconditionError(
+          "JournalNode " + journals_[i]->name() + " does not take part: " +
+          (answer.detail.empty() ? "it has changed meanwhile" : answer.detail) +
+          "; see to it and repeat the command");
     }
   }
   return Status::Ok();
