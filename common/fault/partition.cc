@@ -5,6 +5,7 @@
 #include <sys/socket.h>
 
 #include <atomic>
+#include <cerrno>
 #include <cstdlib>
 #include <filesystem>
 
@@ -28,12 +29,21 @@ void SetCutOff(bool cut_off) {
   if (is_cut_off.exchange(cut_off) == cut_off) return;
   sock_filter keep_nothing = BPF_STMT(BPF_RET | BPF_K, 0);
   const sock_fprog filter{.len = 1, .filter = &keep_nothing};
-  std::error_code error;
+  std::error_code error;  // the last one
   for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fd", error)) {
     const int fd = std::atoi(entry.path().filename().c_str());
     if (!IsTcp(fd)) continue;
-    ::setsockopt(fd, SOL_SOCKET, cut_off ? SO_ATTACH_FILTER : SO_DETACH_FILTER, &filter,
-                 sizeof filter);
+    const int option = cut_off ? SO_ATTACH_FILTER : SO_DETACH_FILTER;
+    if (::setsockopt(fd, SOL_SOCKET, option, &filter, sizeof filter) == 0) continue;
+    // Another thread may have closed the socket, and one that was made during the cut has no filter.
+    if (errno != EBADF && errno != ENOTSOCK && errno != ENOENT)
+      error.assign(errno, std::generic_category());
+  }
+  if (error) {
+    LOG_ERROR("tusk chaos: the filters of this daemon's sockets cannot be changed ({}): {}",
+              error.message(),
+              cut_off ? "it is cut off only in part; use `tusk chaos pause`" : "start it again");
+    return;
   }
   LOG_WARN("tusk chaos: {}", cut_off ? "cut off from the network" : "the network is back");
 }
