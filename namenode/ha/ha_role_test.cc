@@ -98,6 +98,25 @@ TEST_F(HaRoleTest, ARetriedCallGetsItsFirstAnswerFromTheOther) {
   EXPECT_EQ(again->file_id, created->file_id);
 }
 
+TEST_F(HaRoleTest, ARetriedCompleteSucceedsAtTheOther) {
+  const ExtendedBlock block = a_.WriteFile("/f", "dn1");
+  HandOver();
+  EXPECT_TRUE(b_.Complete("/f", block)->value().value_or(false));
+}
+
+TEST_F(HaRoleTest, ARetriedDeleteSucceedsAndSparesWhatAnotherUserHasPutThereSince) {
+  Caller bob = a_.Call(7);
+  bob.user.name = "bob";
+  ASSERT_OK(a_.ns_->Mkdirs(a_.Super(), "/open", {0777}, true));
+  ASSERT_OK(a_.ns_->Mkdirs(a_.As("bob"), "/open/d", {0755}, true));
+  ASSERT_TRUE(a_.ns_->Delete(bob, "/open/d", true).value_or(false));
+  HandOver();
+  ASSERT_OK(b_.ns_->Mkdirs(b_.Super(), "/open/d", {0700}, true));
+  ASSERT_OK(b_.Create("/open/d/kept"));
+  EXPECT_TRUE(b_.ns_->Delete(bob, "/open/d", true).value_or(false));
+  EXPECT_THAT(b_.Dump(), testing::HasSubstr("/open/d/kept"));
+}
+
 TEST_F(HaRoleTest, ALeaseIsFreshAfterTheChange) {
   ASSERT_OK(a_.Create("/f"));
   a_.Settle();
