@@ -18,6 +18,10 @@ Status Refusal(const std::string& why) {
   return FailedPreconditionError(why, Reason::kServiceFailed);
 }
 
+Status Unconfirmed() {
+  return Refusal("The JournalNodes do not confirm the NameNode's turn: wait, or see their logs.");
+}
+
 }  // namespace
 
 HaRole::HaRole(Dependencies dependencies)
@@ -62,6 +66,7 @@ RoleState HaRole::state() const {
 
 Status HaRole::CheckReady() const {
   const Namesystem& namesystem = *deps_.namesystem;
+  if (state() == RoleState::kUnconfirmed) return Unconfirmed();
   if (!caught_up_) return Refusal("The NameNode has not read the shared edit log to its end yet.");
   if (namesystem.InSafeMode() && !namesystem.InManualSafeMode()) {
     return Refusal("The NameNode is in safemode. " + namesystem.SafeModeTip());
@@ -137,7 +142,9 @@ void HaRole::BecomeActive(Done done) {
 
 void HaRole::Ask(Done done) {
   const Phase phase = phase_;
-  if (phase == Phase::kActive && done != nullptr) return done(Status::Ok());
+  if (phase == Phase::kActive && done != nullptr) {
+    return done(state() == RoleState::kActive ? Status::Ok() : Unconfirmed());
+  }
   if (phase == Phase::kLeaving && done != nullptr) {
     return done(Refusal("the NameNode is becoming a standby just now"));
   }
@@ -224,6 +231,7 @@ void HaRole::BecomeStandby(Done done) {
 void HaRole::Leave(Done done) {
   switch (phase_) {
     case Phase::kStandby:
+      LeaveNextTurnToOthers();
       return done(Status::Ok());
     case Phase::kCandidate:  // the journal answers that we have given up
       LeaveNextTurnToOthers();

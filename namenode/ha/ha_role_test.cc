@@ -239,6 +239,8 @@ TEST_F(HaRoleTest, OneThatIsShutOutAnswersNoReadsAndHearsItWithoutAClientsHelp) 
   ASSERT_OK(b_.BecomeActive());
   EXPECT_FALSE(MayAnswer(a_.role_->state()));
   EXPECT_EQ(a_.role_->state(), RoleState::kUnconfirmed);
+  EXPECT_THAT(a_.role_->CheckReady(), HasReason(Reason::kServiceFailed));
+  EXPECT_THAT(a_.BecomeActive(), HasReason(Reason::kServiceFailed));
   a_.Pass(seconds(1));
   EXPECT_THAT(a_.fatal_, HasReason(Reason::kFenced));
 }
@@ -268,6 +270,17 @@ TEST(HaRoleCandidateTest, AStandbyTakesOverWhenTheActiveIsGoneAndNotBefore) {
   b.End();
   pass(&a, 3);
   EXPECT_EQ(a.role_->state(), RoleState::kActive);
+}
+
+TEST(HaRoleCandidateTest, OneThatIsToldToStayAStandbyBeforeItHasAskedLeavesTheTurnToOthers) {
+  MemoryLog log(/*lasting=*/true);
+  HaNamesystem one(&log);
+  ASSERT_OK(one.TryStart());
+  ASSERT_OK(one.BecomeStandby());
+  one.Pass(seconds(5));
+  EXPECT_EQ(one.role_->state(), RoleState::kStandby);
+  one.Pass(seconds(6));  // nobody has taken it
+  EXPECT_EQ(one.role_->state(), RoleState::kActive);
 }
 
 }  // namespace

@@ -50,7 +50,7 @@ Status GetStatus(const HaRole* role, const Namesystem& namesystem,
   const RoleState state = role->state();
   out->set_state(state == RoleState::kActive ? ACTIVE : STANDBY);
   std::string missing;
-  if (state == RoleState::kStandby) {
+  if (state != RoleState::kActive) {
     // As in Hadoop, the operator's safe mode stands in the way of a planned change.
     missing = namesystem.InManualSafeMode()
                   ? "The NameNode is in safemode. " + namesystem.SafeModeTip()
