@@ -498,6 +498,51 @@ TEST_F(FailoverTest, ACallThatWaitsAtAServerThatStandsStillGoesOnAtTheActiveOne)
   EXPECT_EQ(service.current(), to_);
 }
 
+TEST_F(FailoverTest, ACallThatWaitsFollowsWhenAnotherCallHasMovedOnBeforeIt) {
+  StartServer();
+  ASSERT_OK_AND_ASSIGN(const Listener frozen, Listener::Listen({"127.0.0.1", 0}));
+  TestRequest request;
+  request.set_user("x");
+  TestResponse waiting, hasty;
+  Notification answered;
+  RpcClient client;
+  RpcServiceOptions options = Options({{"127.0.0.1", frozen.port()}, to_});
+  options.is_active = [&](const HostPort& server, const auto& answer) { answer(server == to_); };
+  RpcService service(&client, options);
+  service.CallAsync("echo", RpcRetry::kIdempotent, request, &waiting, [&](const Status& status) {
+    EXPECT_OK(status);
+    answered.Notify();
+  });
+  IgnoreError(service.Call("echo", RpcRetry::kIdempotent, request, &hasty, 200ms),
+              "it only has to leave the silent server");
+  EXPECT_TRUE(answered.WaitFor(10s));
+}
+
+TEST_F(FailoverTest, ACallThatComesBackToWhereItStillWaitsGetsThatAnswer) {
+  StartServer();
+  TestRequest request;
+  request.set_user("x");
+  Notification replaced, answered;
+  RpcClient client;
+  RpcRequest call;
+  call.protocol = kTestProtocol;
+  call.method = "later";
+  call.call_id = client.NextCallId();
+  call.body = std::make_shared<const std::string>(request.SerializeAsString());
+  client.Start(to_, {.user = "bob"}, call, [&](const StatusOr<std::string>& body) {
+    EXPECT_THAT(body, HasCode(Code::kCancelled));
+    replaced.Notify();
+  });
+  ASSERT_TRUE(Eventually(10s, [&] { return kept() == 1; }));
+  client.Start(to_, {.user = "bob"}, call, [&](const StatusOr<std::string>& body) {
+    EXPECT_OK(body);
+    answered.Notify();
+  });
+  EXPECT_TRUE(replaced.WaitFor(10s));
+  ReleaseAll();
+  EXPECT_TRUE(answered.WaitFor(10s));
+}
+
 TEST_F(FailoverTest, OtherErrorsReachTheCallerAtOnce) {
   StartServer();
   RpcClient client;
