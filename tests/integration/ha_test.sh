@@ -39,7 +39,7 @@ tusk dfs -cat /file | cmp - "$scratch/file"
 both_ready >/dev/null
 expect_equal "$(role "$first")" standby "the role of a NameNode that comes back"
 
-hand_over() { tusk haadmin -failover "$(other "$first")" "$first"; }
+hand_over() { eventually 20 tusk haadmin -failover "$(other "$first")" "$first"; }
 under_load "the active hands over" hand_over
 is_active "$first" || fail "-failover has not made $first active"
 

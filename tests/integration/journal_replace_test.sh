@@ -26,6 +26,8 @@ stop() { for name in "$@"; do kill_hard "$(pid_of "$name")"; done; }
 revive() { for name in "$@"; do tusk chaos heal "$name" >/dev/null; done; }
 counts() { grep -q '^admitted=1' "$cluster/journal$1/ns1/journal"; }
 hand_over() { tusk haadmin -failover "nn$((3 - $1))" "nn$1" || [ "$(tusk haadmin -getServiceState "nn$1")" = active ]; }
+# It fails when a JournalNode renames or purges a file meanwhile.
+copy_journals() { rm -rf "$scratch/old" && mkdir "$scratch/old" && cp -r "$cluster"/journal? "$scratch/old"; }
 both_have() {  # PATH
   for id in 1 2; do
     eventually 30 hand_over $id
@@ -68,7 +70,7 @@ for lost in "1 2" "1 2 3"; do
   eventually 30 rebuild
   expect_contains "$(cat "$scratch/said")" "may be lost"
   both_have "/before $lost"
-  [ -e "$scratch/old" ] || { mkdir "$scratch/old"; cp -r "$cluster"/journal? "$scratch/old"; }
+  [ -e "$scratch/old" ] || eventually 10 copy_journals
 done
 seq 5 | tusk dfs -put - /after
 both_have /after

@@ -103,10 +103,10 @@ alive() {
   state=$(sed -n 's/.*) \(.\) .*/\1/p' "/proc/$1/stat" 2>/dev/null) && [ -n "$state" ] && [ "$state" != Z ]
 }
 
-# kill -9, and wait until it is gone.
+# kill -9, and wait until it is gone. Its locks and ports go with its last thread, which may outlast the first.
 kill_hard() {
   kill -9 "$1"
-  while alive "$1"; do sleep 0.01; done
+  while alive "$1" || grep -qsE '^Threads:\s+([2-9]|[0-9]{2,})$' "/proc/$1/status"; do sleep 0.01; done
 }
 
 # The configured value of a key, from the cluster's own files.
