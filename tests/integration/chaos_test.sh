@@ -22,7 +22,7 @@ expect_equal "$(tusk chaos kill datanode-127.0.10.1)" "datanode-127.0.10.1 kille
 eventually 5 eval '! alive $victim'
 reads_right || fail "no read with one DataNode killed"
 tusk chaos pause 127.0.10.2 >/dev/null
-expect_equal "$(state_of datanode-2)$(state_of nodemanager-2)" TT "a paused worker"
+eventually 5 eval '! runs datanode-2 && ! runs nodemanager-2'  # a process stops when it next gets a processor
 tusk chaos resume datanode-127.0.10.2 >/dev/null
 expect_equal "$(state_of nodemanager-2)" T "a NodeManager whose DataNode was resumed"
 runs datanode-2 || fail "resume left the DataNode paused"
