@@ -47,16 +47,21 @@ tusk dfs -mkdir /four
 if [ -e "$compat_cache/venv/requirements.txt" ]; then
   "$compat_cache/venv/bin/python" "$(dirname "$0")/ha_native_client.py" "$scratch/stop" >"$scratch/native" 2>&1 &
   native=$!
+  made() { tusk dfs -ls -C /native | wc -l; }
+  has_made() { ! alive $native || tusk dfs -test -d "/native/$1"; }
+  # Its one round through the list must not meet two changes, so it has to find the active in between.
+  goes_on() { eventually 30 has_made $(($(made) + 3)); }
+  eventually 30 has_made 1
   for pair in "nn2 nn1" "nn1 nn2" "nn2 nn1" "nn1 nn2"; do
-    sleep 0.3
+    goes_on
     # shellcheck disable=SC2086
     change $pair
   done
-  sleep 0.3  # its one round through the list must not meet both: a change and a death
+  goes_on
   kill_hard "$(pid_of namenode-nn2)"
   first_leads() { [ "$(role nn1)" = active ]; }
   eventually 10 first_leads
-  sleep 0.3
+  goes_on
   touch "$scratch/stop"
   wait $native || { cat "$scratch/native"; fail "hdfs-native while roles change"; }
   echo "hdfs-native made $(cat "$scratch/native") directories meanwhile"

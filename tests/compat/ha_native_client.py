@@ -4,6 +4,7 @@ hdfs-native goes through its list of NameNodes once for each call, without waiti
 """
 import os
 import sys
+import time
 from itertools import count
 
 from hdfs_native import Client
@@ -13,13 +14,15 @@ stop = sys.argv[1]
 
 
 def make(path):
-    try:
-        client.mkdirs(path, 0o755, True)
-    except OSError as error:
-        # Whether a write has happened whose connection broke is left to the caller to find out.
-        if "disconnected" not in str(error):
-            raise
-        client.mkdirs(path, 0o755, True)
+    for tries_left in reversed(range(10)):
+        try:
+            return client.mkdirs(path, 0o755, True)
+        except OSError as error:
+            # Whether a write has happened whose connection broke is left to the caller to find out. A process
+            # that is killed loses its sockets one by one, so the next connection may be taken and break too.
+            if tries_left == 0 or not any(word in str(error) for word in ("disconnected", "reset by peer")):
+                raise
+            time.sleep(0.1)
 
 
 for number in count(1):
