@@ -384,9 +384,10 @@ int32_t BlockManager::CountFinalLocked(const Block& block) const {
   const UnderConstruction* const pipeline = replicas_.PipelineOf(block.id);
   if (pipeline == nullptr) return 0;
   const auto& replicas = pipeline->replicas;
+  const InvalidationQueue& deletions = work_.deletions();
   return static_cast<int32_t>(
       std::count_if(replicas.begin(), replicas.end(), [&](const ExpectedReplica& replica) {
-        return replica.IsFinal(block) && !work_.deletions().Covers(replica.node, block);
+        return replica.IsFinal(block) && !deletions.Covers(replica.node, block);
       }));
 }
 
