@@ -187,6 +187,9 @@ bool DagScheduler::FinishIfOver(JobNumber number, Job& job, int64_t now_ms, DagC
   StageState& stage = stages_.at(job.stage);
   if (job.failure.ok() && !stage.complete()) return false;
   stage.report.finish_ms = now_ms;
+  std::ranges::move(job.map_results, std::back_inserter(unclaimed_map_results_));
+  job.map_results.clear();
+  if (job.failure.ok()) job.map_results.swap(unclaimed_map_results_);
   changes->finished.push_back({number, job.failure, ResultOf(number, job, now_ms)});
   Unqueue(job.stage, stage, changes);
   KillAttempts(job.stage, stage, changes);

@@ -260,6 +260,8 @@ class DagScheduler {
   CacheHistory cache_history_;
   std::vector<std::pair<RunnerId, TaskAttemptId>> losers_;  // The next Advance kills them.
   Counters counters_;
+  // A failed job's map outputs stay in use, so their results wait for the next job that succeeds.
+  std::vector<std::string> unclaimed_map_results_;
 
   int slots_ = 0;
   std::optional<StageId> barrier_turn_;  // The one barrier stage that may take slots.
