@@ -138,7 +138,7 @@ void SortBuffer::Clear(bool release) {
   shortest_key_ = SIZE_MAX;
   longest_key_ = 0;
   if (release) {
-    arena_ = std::string();
+    std::string().swap(arena_);  // An assignment would keep the room.
     entries_ = std::vector<KeyPlace>();
   }
 }
