@@ -49,7 +49,10 @@ std::unique_ptr<Stream> FindCached(TaskContext& task, LineageId node, int partit
 }
 
 CacheWriter::CacheWriter(TaskContext* task, const Inputs& inputs)
-    : task_(task), node_(inputs.node()), partition_(inputs.partition()), level_(inputs.storage()),
+    : task_(task),
+      node_(inputs.node()),
+      partition_(inputs.partition()),
+      level_(inputs.storage()),
       share_(std::make_unique<MemoryShare>(&task->memory())) {}
 
 StatusOr<bool> CacheWriter::Add(std::string batch) {

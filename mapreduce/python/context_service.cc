@@ -40,14 +40,16 @@ int ContextService::Serve() {
 
 StatusOr<Fields> ContextService::Answer(const std::string& verb, Message& request) {
   if (verb == "hello") {
-    return Fields{engine_->application_id(), std::to_string(engine_->default_parallelism()), JobModeName(engine_->mode()), engine_->file_system()->user(),
+    return Fields{engine_->application_id(), std::to_string(engine_->default_parallelism()),
+                  JobModeName(engine_->mode()), engine_->file_system()->user(),
                   engine_->Option(input_option::kRecordDelimiter).value_or("")};
   }
   if (verb == "page") return Fields{engine_->page_url()};
   if (verb == "splits") return Splits(request);
   if (verb == "read") return ReadFile(request);
   if (verb == "node") return AddNode(request);
-  if (verb == "broadcast") return Fields{std::to_string(engine_->AddBroadcast(request.Text()).value())};
+  if (verb == "broadcast")
+    return Fields{std::to_string(engine_->AddBroadcast(request.Text()).value())};
   if (verb == "drop-broadcast") {
     engine_->DropBroadcast(BroadcastId(request.Int()));
   } else if (verb == "drop-shuffle") {
@@ -60,9 +62,11 @@ StatusOr<Fields> ContextService::Answer(const std::string& verb, Message& reques
     const LineageId node(request.Int());
     engine_->SetStorage(node, {.memory = request.Int() != 0, .disk = request.Int() != 0});
   } else if (verb == "cancel") {
-    if (const auto job = jobs_.find(request.Text()); job != jobs_.end()) job->second.cancelled = true;
+    if (const auto job = jobs_.find(request.Text()); job != jobs_.end())
+      job->second.cancelled = true;
   } else {
-    return UnimplementedError("the engine does not know '" + verb + "': the Python package is of another version");
+    return UnimplementedError("the engine does not know '" + verb +
+                              "': the Python package is of another version");
   }
   RETURN_IF_ERROR(request.status());
   return Fields();
@@ -70,7 +74,8 @@ StatusOr<Fields> ContextService::Answer(const std::string& verb, Message& reques
 
 StatusOr<Fields> ContextService::Splits(Message& request) {
   const Fields paths = request.Texts();
-  const JobOptions options = request.Options().Over([this](std::string_view key) { return engine_->Option(key); });
+  const JobOptions options =
+      request.Options().Over([this](std::string_view key) { return engine_->Option(key); });
   const int64_t record_bytes = request.Number();
   const int at_least = request.Int();
   if (paths.empty() || record_bytes < 1) return InvalidArgumentError("No input paths specified");
@@ -84,7 +89,8 @@ StatusOr<Fields> ContextService::Splits(Message& request) {
     if (fs != engine_->file_system().get()) split.path = uri;
     std::string hosts;
     for (const std::string& host : input.hosts) hosts += host + " ";
-    answer.insert(answer.end(), {split.Encoded(), uri, local ? "" : hosts, std::to_string(input.length)});
+    answer.insert(answer.end(),
+                  {split.Encoded(), uri, local ? "" : hosts, std::to_string(input.length)});
   }
   return answer;
 }
@@ -101,7 +107,10 @@ Dependency ContextService::ReadDependency(Message& request, int partitions) {
   const LineageId parent(request.Int());
   const std::string kind = request.Text();
   if (kind == "shuffle") {
-    return ShuffleDependency{.id = engine_->NewShuffle(), .parent = parent, .partitions = partitions, .writer = PythonOp(request.Text())};
+    return ShuffleDependency{.id = engine_->NewShuffle(),
+                             .parent = parent,
+                             .partitions = partitions,
+                             .writer = PythonOp(request.Text())};
   }
   NarrowDependency narrow{.parent = parent, .partitioned_alike = kind == "alike"};
   if (kind == "range") {
@@ -133,7 +142,8 @@ StatusOr<Fields> ContextService::AddNode(Message& request) {
     }
   }
   node.inputs.resize(request.Count());
-  for (PartitionInput& input : node.inputs) input = {request.Text(), request.Texts(), request.Number()};
+  for (PartitionInput& input : node.inputs)
+    input = {request.Text(), request.Texts(), request.Number()};
   RETURN_IF_ERROR(request.status());
   ASSIGN_OR_RETURN(const LineageId id, engine_->AddNode(std::move(node)));
   held_[id] = engine_->Hold(id);
@@ -161,16 +171,18 @@ Status ContextService::StartJob(const std::string& call, Message& message) {
   request.watch = [this, call, job](const std::vector<StageStatus>& stages) {
     Fields fields;
     for (const StageStatus& stage : stages) {
-      AddStage(stage.id, stage.name, {stage.tasks, stage.running, stage.done, stage.failed_attempts}, &fields);
+      AddStage(stage.id, stage.name,
+               {stage.tasks, stage.running, stage.done, stage.failed_attempts}, &fields);
     }
     Tell(call, "stages", std::move(fields));
     return job->cancelled ? CancelledError("the job was cancelled") : Status::Ok();
   };
   // The job holds its node itself, because an interrupted Python lets go of it at once.
-  auto thread = TryStartThread("job", [this, call, job, request, held = engine_->Hold(request.node)] {
-    Reply(call, RunJob(call, request));
-    job->over = true;
-  });
+  auto thread =
+      TryStartThread("job", [this, call, job, request, held = engine_->Hold(request.node)] {
+        Reply(call, RunJob(call, request));
+        job->over = true;
+      });
   if (!thread.ok()) jobs_.erase(call);
   ASSIGN_OR_RETURN(job->thread, std::move(thread));
   return Status::Ok();
@@ -184,7 +196,9 @@ StatusOr<Fields> ContextService::RunJob(const std::string& call, const JobReques
   }
   Tell(call, "stages", std::move(stages));
   Fields figures{DamagedTextWarning(result.counters)};
-  for (const std::string_view name : {counter::kShuffleBytesWritten, counter::kSpilledBytes, counter::kCacheSpilledBytes, counter::kCacheHits, counter::kCacheMisses}) {
+  for (const std::string_view name :
+       {counter::kShuffleBytesWritten, counter::kSpilledBytes, counter::kCacheSpilledBytes,
+        counter::kCacheHits, counter::kCacheMisses}) {
     figures.push_back(std::to_string(result.counters.Get(counter::kTuskGroup, name)));
   }
   Tell(call, "figures", std::move(figures));

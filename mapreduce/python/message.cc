@@ -19,7 +19,8 @@ Status Gone() {
 
 Status TooLarge(int64_t bytes) {
   return ResourceExhaustedError("records of " + std::to_string(bytes >> 20) +
-                                " MB in one piece are more than can pass between Python and the engine: make smaller records, or raise spark.executor.memory");
+                                " MB in one piece are more than can pass between Python and the "
+                                "engine: make smaller records, or raise spark.executor.memory");
 }
 
 }  // namespace
@@ -63,7 +64,8 @@ JobOptions Message::Options() {
 }
 
 Status Message::status() const {
-  return damaged_ ? InvalidArgumentError("Python has sent a message that the engine cannot read") : Status::Ok();
+  return damaged_ ? InvalidArgumentError("Python has sent a message that the engine cannot read")
+                  : Status::Ok();
 }
 
 Status Channel::Wait(short event, const Patience& patience) {
@@ -90,7 +92,8 @@ Status Channel::Read(void* to, size_t size, const Patience& patience) {
     size -= copied;
     if (size == 0) return Status::Ok();
     const bool direct = size >= buffer_.size();
-    const ssize_t got = ::recv(socket_.fd(), direct ? at : buffer_.data(), direct ? size : buffer_.size(), 0);
+    const ssize_t got =
+        ::recv(socket_.fd(), direct ? at : buffer_.data(), direct ? size : buffer_.size(), 0);
     if (got == 0) return Gone();
     if (got < 0) {
       RETURN_IF_ERROR(Wait(POLLIN, patience));

@@ -26,13 +26,15 @@ class PythonOperator final : public Operator {
 
   Status Run(TaskContext& task, Inputs& inputs) override {
     task_ = &task;
-    timeout_ = std::chrono::milliseconds(std::atoll(task.Option("mapreduce.task.timeout").value_or("0").c_str()));
+    timeout_ = std::chrono::milliseconds(
+        std::atoll(task.Option("mapreduce.task.timeout").value_or("0").c_str()));
     ASSIGN_OR_RETURN(worker_, TakeWorker(task));
     TaskService service(&task, &inputs);
     RETURN_IF_ERROR(Send(TaskMessage(inputs)));
     for (;;) {
       RETURN_IF_ERROR(Explained(Watch()));
-      auto request = worker_->channel().Receive(std::max(task.memory().budget(), kAlwaysTakenBytes), [this] { return Watch(); });
+      auto request = worker_->channel().Receive(std::max(task.memory().budget(), kAlwaysTakenBytes),
+                                                [this] { return Watch(); });
       RETURN_IF_ERROR(Explained(request.status()));
       const std::string verb = request->Text();
       if (verb == "failed") return AbortedError(request->Text());
@@ -55,7 +57,9 @@ class PythonOperator final : public Operator {
   Fields TaskMessage(const Inputs& inputs) {
     const TaskAttemptId& id = task_->attempt();
     Fields fields{std::string(task_->properties()), std::move(sink_)};
-    for (const int64_t number : std::initializer_list<int64_t>{inputs.node().value(), id.stage.value(), id.partition, id.attempt, id.serial, task_->child_memory()}) {
+    for (const int64_t number :
+         std::initializer_list<int64_t>{inputs.node().value(), id.stage.value(), id.partition,
+                                        id.attempt, id.serial, task_->child_memory()}) {
       fields.push_back(std::to_string(number));
     }
     return fields;
@@ -72,7 +76,8 @@ class PythonOperator final : public Operator {
     const TimePoint now = Clock::Real()->Now();
     if (timeout_ > Duration(0) && now - answered_ > timeout_) {
       return AbortedError("Timed out after " + std::to_string(ToMillis(timeout_) / 1000) +
-                          " secs in which the Python worker has neither taken nor given records (mapreduce.task.timeout)");
+                          " secs in which the Python worker has neither taken nor given records "
+                          "(mapreduce.task.timeout)");
     }
     if (now - measured_ < kMeasureEvery) return Status::Ok();
     measured_ = now;

@@ -13,7 +13,9 @@ namespace {
 
 StatusOr<int> RunInContainer(Engine* engine, std::vector<std::string> arguments) {
   ASSIGN_OR_RETURN(auto ends, Socket::Pair());
-  ASSIGN_OR_RETURN(const auto python, SpawnPython(engine->Option(kInterpreterKey).value_or(""), {.argv = std::move(arguments), .pass_fds = {ends.second.fd()}}));
+  ASSIGN_OR_RETURN(const auto python,
+                   SpawnPython(engine->Option(kInterpreterKey).value_or(""),
+                               {.argv = std::move(arguments), .pass_fds = {ends.second.fd()}}));
   ends.second = {};
   ContextService(engine, std::move(ends.first)).Serve();
   return python->Wait().ShellCode();
@@ -22,7 +24,8 @@ StatusOr<int> RunInContainer(Engine* engine, std::vector<std::string> arguments)
 }  // namespace
 
 int ServeProgram(Engine* engine, std::vector<std::string> arguments) {
-  if (arguments.empty()) return ContextService(engine, Socket(Fd(::dup(STDIN_FILENO)), "Python")).Serve();
+  if (arguments.empty())
+    return ContextService(engine, Socket(Fd(::dup(STDIN_FILENO)), "Python")).Serve();
   const StatusOr<int> code = RunInContainer(engine, std::move(arguments));
   if (!code.ok()) std::fprintf(stderr, "driver: %s\n", code.status().message().c_str());
   return code.ok() ? *code : 1;

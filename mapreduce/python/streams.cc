@@ -32,7 +32,9 @@ class FileRecords final : public Stream {
  public:
   FileRecords(TaskContext* task, bool as_lines) : task_(task), as_lines_(as_lines) {}
 
-  Status Open(const JobOptions& options, const std::string& split) { return reader_.Open(*task_, options, split); }
+  Status Open(const JobOptions& options, const std::string& split) {
+    return reader_.Open(*task_, options, split);
+  }
 
   StatusOr<Fields> Next() override {
     Fields fields;
@@ -69,7 +71,9 @@ class SequencePairs final : public Stream {
  public:
   explicit SequencePairs(TaskContext* task) : task_(task) {}
 
-  Status Open(const JobOptions& /*options*/, const std::string& split) { return reader_.Open(*task_, split); }
+  Status Open(const JobOptions& /*options*/, const std::string& split) {
+    return reader_.Open(*task_, split);
+  }
 
   StatusOr<Fields> Next() override {
     if (!more_) return Fields();
@@ -128,7 +132,8 @@ std::unique_ptr<Stream> ShuffleStream(std::unique_ptr<ShuffleSource> source) {
   return std::make_unique<ShuffledBatches>(std::move(source));
 }
 
-StatusOr<std::unique_ptr<Stream>> FileStream(TaskContext& task, const std::string& format, const std::string& split, const JobOptions& options) {
+StatusOr<std::unique_ptr<Stream>> FileStream(TaskContext& task, const std::string& format,
+                                             const std::string& split, const JobOptions& options) {
   const auto open = [&](auto stream) -> StatusOr<std::unique_ptr<Stream>> {
     RETURN_IF_ERROR(stream->Open(options, split));
     return std::unique_ptr<Stream>(std::move(stream));

@@ -30,6 +30,7 @@ std::unique_ptr<Stream> ShuffleStream(std::unique_ptr<ShuffleSource> source);
 //   sequence   the Java classes of keys and values, then key and value in turn
 //   content    one field: bytes of the whole file, decompressed where its name says so
 //   bytes      one field: bytes of the whole file as they are stored
-StatusOr<std::unique_ptr<Stream>> FileStream(TaskContext& task, const std::string& format, const std::string& split, const JobOptions& options);
+StatusOr<std::unique_ptr<Stream>> FileStream(TaskContext& task, const std::string& format,
+                                             const std::string& split, const JobOptions& options);
 
 }  // namespace tusk::mapreduce::python

@@ -23,12 +23,12 @@ std::string Megabytes(int64_t bytes) {
 
 StatusOr<Fields> TaskService::Answer(const std::string& verb, Message& request) {
   static const std::map<std::string, StatusOr<Fields> (TaskService::*)(Message&)> handlers = {
-      {"node", &TaskService::OpenNode}, {"shuffle", &TaskService::OpenShuffle},
-      {"file", &TaskService::OpenFile}, {"read", &TaskService::Read},
-      {"cache", &TaskService::Cache}, {"emit", &TaskService::Emit},
-      {"create", &TaskService::Create}, {"write", &TaskService::Write},
+      {"node", &TaskService::OpenNode},    {"shuffle", &TaskService::OpenShuffle},
+      {"file", &TaskService::OpenFile},    {"read", &TaskService::Read},
+      {"cache", &TaskService::Cache},      {"emit", &TaskService::Emit},
+      {"create", &TaskService::Create},    {"write", &TaskService::Write},
       {"result", &TaskService::AddResult}, {"scratch", &TaskService::Scratch},
-      {"gather", &TaskService::Gather}, {"disk", &TaskService::PayDisk}};
+      {"gather", &TaskService::Gather},    {"disk", &TaskService::PayDisk}};
   const auto handler = handlers.find(verb);
   if (handler == handlers.end()) return Unknown("request");
   StatusOr<Fields> answer = (this->*handler->second)(request);
@@ -53,7 +53,8 @@ StatusOr<Fields> TaskService::OpenNode(Message& request) {
   std::string writer;
   if (inputs->storage().cached()) {
     std::unique_ptr<Stream> hit = FindCached(*task_, inputs->node(), inputs->partition());
-    task_->counters().Add(counter::kTuskGroup, hit ? counter::kCacheHits : counter::kCacheMisses, 1);
+    task_->counters().Add(counter::kTuskGroup, hit ? counter::kCacheHits : counter::kCacheMisses,
+                          1);
     if (hit != nullptr) return Fields{Register(std::move(hit))};
     cache_writers_.try_emplace(++last_number_, task_, *inputs);
     writer = std::to_string(last_number_);
@@ -114,7 +115,7 @@ StatusOr<Fields> TaskService::Create(Message& request) {
   const std::string name = request.Text();
   const JobOptions options = request.Options();
   if (request.AtEnd()) {
-  RETURN_IF_ERROR(file_.emplace().Open(*task_, name, options));
+    RETURN_IF_ERROR(file_.emplace().Open(*task_, name, options));
   } else {
     const std::string key_class = request.Text();
     RETURN_IF_ERROR(sequence_.emplace().Open(*task_, options, name, key_class, request.Text()));
@@ -141,12 +142,15 @@ StatusOr<Fields> TaskService::AddResult(Message& request) {
   const int64_t bytes = std::ssize(result_) + std::ssize(batch);
   const int64_t limit = MaxResultBytes(task_->Option(kMaxResultKey).value_or(""));
   if (bytes > limit) {
-    return ResourceExhaustedError("Total size of serialized results is bigger than " + std::string(kMaxResultKey) + " (" + Megabytes(limit) +
+    return ResourceExhaustedError("Total size of serialized results is bigger than " +
+                                  std::string(kMaxResultKey) + " (" + Megabytes(limit) +
                                   "): raise it, or save the result to files");
   }
-  if (bytes > kMostPerTask || (bytes > kSmallResult && !result_share_.Grow(kCopiesUnderWay * std::ssize(batch)))) {
-    return ResourceExhaustedError("the result of one partition is above " + Megabytes(bytes) +
-                                  ", more than its runner can send: use more partitions, or save the result to files");
+  if (bytes > kMostPerTask ||
+      (bytes > kSmallResult && !result_share_.Grow(kCopiesUnderWay * std::ssize(batch)))) {
+    return ResourceExhaustedError(
+        "the result of one partition is above " + Megabytes(bytes) +
+        ", more than its runner can send: use more partitions, or save the result to files");
   }
   result_ += batch;
   return Fields();
@@ -171,9 +175,10 @@ StatusOr<std::shared_ptr<const std::string>> TaskService::Broadcast(Message& req
   const BroadcastId id(request.Int());
   const int64_t bytes = request.Number();
   if (bytes > task_->memory().budget() / kCopiesUnderWay) {
-    return ResourceExhaustedError("a broadcast value or added file of " + Megabytes(bytes) + " is more than the " +
-                                  Megabytes(task_->memory().budget() / kCopiesUnderWay) +
-                                  " that a runner has room for: raise spark.executor.memory, or make it an RDD and join");
+    return ResourceExhaustedError(
+        "a broadcast value or added file of " + Megabytes(bytes) + " is more than the " +
+        Megabytes(task_->memory().budget() / kCopiesUnderWay) +
+        " that a runner has room for: raise spark.executor.memory, or make it an RDD and join");
   }
   return task_->Broadcast(id);
 }

@@ -20,7 +20,8 @@ namespace tusk::mapreduce::python {
 
 class TaskService {
  public:
-  TaskService(TaskContext* task, Inputs* inputs) : task_(task), inputs_(inputs), result_share_(&task->memory()) {}
+  TaskService(TaskContext* task, Inputs* inputs)
+      : task_(task), inputs_(inputs), result_share_(&task->memory()) {}
 
   StatusOr<Fields> Answer(const std::string& verb, Message& request);
   // Returns a broadcast value, which is too large to be copied into an answer.

@@ -46,7 +46,8 @@ std::vector<std::string> WorkerEnvironment(const TaskContext& task) {
 
 }  // namespace
 
-StatusOr<std::unique_ptr<ChildProcess>> SpawnPython(const std::string& interpreters, SpawnOptions options) {
+StatusOr<std::unique_ptr<ChildProcess>> SpawnPython(const std::string& interpreters,
+                                                    SpawnOptions options) {
   std::istringstream choices(interpreters);
   std::string why;
   options.argv.emplace(options.argv.begin());
@@ -55,7 +56,8 @@ StatusOr<std::unique_ptr<ChildProcess>> SpawnPython(const std::string& interpret
     if (child.ok()) return child;
     why = child.status().message();
   }
-  return FailedPreconditionError("Cannot run Python (" + why + "): set PYSPARK_PYTHON to an interpreter that every worker has");
+  return FailedPreconditionError("Cannot run Python (" + why +
+                                 "): set PYSPARK_PYTHON to an interpreter that every worker has");
 }
 
 // The runner's end of python/tusk/_worker/daemon.py.
@@ -79,22 +81,29 @@ class Daemon {
     ASSIGN_OR_RETURN(auto ends, Socket::Pair());
     const std::string wanted = task.Option(kVersionKey).value_or("");
     const SpawnOptions options{.argv = {"-c", kBoot, wanted, task.Option(kPackageKey).value_or("")},
-      .environment = WorkerEnvironment(task), .stdout_to = Stdio::Descriptor(STDERR_FILENO), .pass_fds = {ends.second.fd()}};
+                               .environment = WorkerEnvironment(task),
+                               .stdout_to = Stdio::Descriptor(STDERR_FILENO),
+                               .pass_fds = {ends.second.fd()}};
     ASSIGN_OR_RETURN(process_, SpawnPython(task.Option(kInterpreterKey).value_or(""), options));
     ends.second = {};  // Only then does its end show on our socket.
     channel_.emplace(std::move(ends.first));
     ASSIGN_OR_RETURN(Message hello, AnswerLocked());
     const std::string found = hello.Text();
     if (found == wanted) return Status::Ok();
-    return FailedPreconditionError("[PYTHON_VERSION_MISMATCH] Python in worker has different version: " + found + " than that in driver: " + wanted +
-        ", PySpark cannot run with different minor versions. Please check environment variables PYSPARK_PYTHON and PYSPARK_DRIVER_PYTHON are correctly set.");
+    return FailedPreconditionError(
+        "[PYTHON_VERSION_MISMATCH] Python in worker has different version: " + found +
+        " than that in driver: " + wanted +
+        ", PySpark cannot run with different minor versions. Please check environment variables "
+        "PYSPARK_PYTHON and PYSPARK_DRIVER_PYTHON are correctly set.");
   }
 
   StatusOr<int> AskLocked(int32_t pid, std::span<const int> fds) REQUIRES(turn_) {
     RETURN_IF_ERROR(failure_);
     Writer request;
     request.Raw(pid);
-    IgnoreError(SendWithFds(channel_->socket(), request.str(), fds, Deadline::After(kDaemonAnswers)), "then no answer comes");
+    IgnoreError(
+        SendWithFds(channel_->socket(), request.str(), fds, Deadline::After(kDaemonAnswers)),
+        "then no answer comes");
     auto answer = AnswerLocked();
     failure_ = answer.status();
     RETURN_IF_ERROR(failure_);
@@ -103,10 +112,14 @@ class Daemon {
 
   StatusOr<Message> AnswerLocked() REQUIRES(turn_) {
     const Deadline deadline = Deadline::After(kDaemonAnswers);
-    auto answer = channel_->Receive(kAnswerBytes, [&] { return deadline.passed() ? UnavailableError("no answer") : Status::Ok(); });
+    auto answer = channel_->Receive(kAnswerBytes, [&] {
+      return deadline.passed() ? UnavailableError("no answer") : Status::Ok();
+    });
     if (answer.ok()) return answer;
     process_->WaitFor(std::chrono::seconds(1));
-    return UnavailableError("the Python process that starts workers has ended (" + process_->Terminate(Duration(0)).ToString() + "): the runner's stderr says why");
+    return UnavailableError("the Python process that starts workers has ended (" +
+                            process_->Terminate(Duration(0)).ToString() +
+                            "): the runner's stderr says why");
   }
 
   // The daemon takes one question at a time. Only those who need its answer wait here.
@@ -149,8 +162,11 @@ std::shared_ptr<Daemon> DaemonOtherThan(const std::shared_ptr<Daemon>& broken) {
 }  // namespace
 
 Worker::Worker(std::shared_ptr<Daemon> daemon, int pid, Socket socket, TaskContext& task)
-    : daemon_(std::move(daemon)), pid_(pid), share_bytes_(std::max(task.child_memory(), kLeastShareBytes)),
-      channel_(std::move(socket)), borrowed_(&task.memory()) {}
+    : daemon_(std::move(daemon)),
+      pid_(pid),
+      share_bytes_(std::max(task.child_memory(), kLeastShareBytes)),
+      channel_(std::move(socket)),
+      borrowed_(&task.memory()) {}
 
 Status Worker::CheckMemory() {
   int64_t mapped_pages = 0;
@@ -165,7 +181,8 @@ Status Worker::CheckMemory() {
   while (missing > 0 && !borrowed_.Grow(missing)) {
     if (TakeIdle() != nullptr) continue;  // It ends here, and returns what it has borrowed.
     return ResourceExhaustedError("the Python worker has grown to " + std::to_string(bytes >> 20) +
-                                  " MB, more memory than its runner has left: keep less in a task, use more partitions, or raise spark.executor.memory");
+                                  " MB, more memory than its runner has left: keep less in a task, "
+                                  "use more partitions, or raise spark.executor.memory");
   }
   return Status::Ok();
 }

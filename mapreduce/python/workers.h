@@ -40,7 +40,8 @@ class Worker {
 };
 
 // Starts the first of `interpreters` (kInterpreterKey) that exists; options.argv is what follows it.
-StatusOr<std::unique_ptr<ChildProcess>> SpawnPython(const std::string& interpreters, SpawnOptions options);
+StatusOr<std::unique_ptr<ChildProcess>> SpawnPython(const std::string& interpreters,
+                                                    SpawnOptions options);
 
 // Returns an idle worker, or a new one.
 StatusOr<std::unique_ptr<Worker>> TakeWorker(TaskContext& task);

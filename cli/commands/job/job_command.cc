@@ -11,9 +11,9 @@ namespace {
 
 constexpr const char* kUsage =
     "usage: %s [--mode disk|memory] [--name NAME] [-D key=value]... [-files A,B#NAME]\n"
-"         [-archives A,B#NAME] PROGRAM [ARGUMENTS]...\n"
+    "         [-archives A,B#NAME] PROGRAM [ARGUMENTS]...\n"
     "  PROGRAM is the path of a program linked to libtusk, or a built-in one:\n"
-    "  wordcount, teragen, terasort, teravalidate, lrgen, lr-mapreduce, lr-rdd\n";
+    "  wordcount, teragen, terasort, teravalidate, lrgen, lr-mapreduce, lr-rdd, pagerank, skew\n";
 
 // Java classes that would change the results: a program of Tusk has its parts in its own code.
 Status CheckNoJavaClasses(const Configuration& conf) {
@@ -43,9 +43,12 @@ int Usage(const Invocation& invocation, const std::string& complaint) {
 
 void AddJobCommands(CommandTable* table) {
   table->Add({"job run", "runs a program on the cluster", &RunJobRun, /*generic_options=*/false});
-  table->Add({"submit", "runs a Python program, as spark-submit does", &RunPythonCommand, /*generic_options=*/false});
-  table->Add({"pyspark", "a Python prompt with a SparkContext", &RunPythonCommand, /*generic_options=*/false});
-  table->Add({"kernel", "installs a Jupyter kernel for PySpark notebooks", &RunPythonCommand, /*generic_options=*/false});
+  table->Add({"submit", "runs a Python program, as spark-submit does", &RunPythonCommand,
+              /*generic_options=*/false});
+  table->Add({"pyspark", "a Python prompt with a SparkContext", &RunPythonCommand,
+              /*generic_options=*/false});
+  table->Add({"kernel", "installs a Jupyter kernel for PySpark notebooks", &RunPythonCommand,
+              /*generic_options=*/false});
   table->Add({"mapred job", "lists, shows and ends jobs", &RunMapredJob});
   table->Add({"mapred streaming", "runs any programs as mapper and reducer", &RunMapredStreaming,
               /*generic_options=*/false});

@@ -26,9 +26,11 @@ std::string Interpreter() {
 
 int RunPythonCommand(Invocation& invocation) {
   const std::string command = invocation.program.substr(invocation.program.rfind(' ') + 1);
-  std::vector<std::string> words{Interpreter(), InstallationDir() + "/python/tusk/__main__.py", command};
+  std::vector<std::string> words{Interpreter(), InstallationDir() + "/python/tusk/__main__.py",
+                                 command};
   // The site's mode stands first, so that the user's own options go before it.
-  if (const auto mode = invocation.conf.GetRaw("tusk.job.mode"); mode.ok() && invocation.conf.IsSet("tusk.job.mode")) {
+  if (const auto mode = invocation.conf.GetRaw("tusk.job.mode");
+      mode.ok() && invocation.conf.IsSet("tusk.job.mode")) {
     words.insert(words.end(), {"--mode", mode->value_or("")});
   }
   words.insert(words.end(), invocation.args.begin(), invocation.args.end());
@@ -37,7 +39,9 @@ int RunPythonCommand(Invocation& invocation) {
   argv.push_back(nullptr);
   if (!invocation.conf_dir.empty()) ::setenv("TUSK_CONF_DIR", invocation.conf_dir.c_str(), 1);
   ::execvp(argv[0], argv.data());
-  std::fprintf(stderr, "%s: cannot run %s (%s): install Python 3.9 or later, or name it in PYSPARK_PYTHON\n", invocation.program.c_str(), argv[0], std::strerror(errno));
+  std::fprintf(
+      stderr, "%s: cannot run %s (%s): install Python 3.9 or later, or name it in PYSPARK_PYTHON\n",
+      invocation.program.c_str(), argv[0], std::strerror(errno));
   return kExitError;
 }
 

@@ -81,7 +81,7 @@ struct ProgramStatus {
   std::vector<RunnerStatus> runners;
   std::vector<WorkerStatus> workers;  // in the order in which they first ended a task
   Counters counters;
-  int64_t left_ms = -1;  // How long the running jobs may still take; negative if that is unknown.
+  int64_t left_ms = -1;  // How long the running stages may still take; negative if unknown.
   std::string page_url;  // Engine::page_url
 };
 

@@ -61,6 +61,10 @@ def engine_settings(conf: SparkConf) -> dict[str, str]:
         megabytes = size(conf, "spark.executor.memory", "") >> 20
         overhead = size(conf, "spark.executor.memoryOverhead", str(max(384, megabytes // 10))) >> 20
         settings["tusk.runner.memory-mb"] = str(megabytes + overhead)
+    if not is_true(conf, "spark.ui.enabled", True):
+        settings["tusk.job.page.port"] = "-1"
+    elif conf.contains("spark.ui.port"):
+        settings["tusk.job.page.port"] = conf.get("spark.ui.port")
     for kind in ("map", "reduce"):
         if conf.contains("spark.task.maxFailures"):
             settings[f"mapreduce.{kind}.maxattempts"] = conf.get("spark.task.maxFailures")
