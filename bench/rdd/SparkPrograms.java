@@ -42,7 +42,7 @@ public final class SparkPrograms {
         .map(line -> Arrays.stream(line.split(" ")).skip(1).mapToDouble(Double::parseDouble).toArray())
         .cache();
     double[][] centers = new double[CLUSTERS][FEATURES];
-    for (int c = 0; c < CLUSTERS; c++) centers[c][c] = 1;
+    for (int c = 0; c < CLUSTERS; c++) centers[c][c] = Math.sqrt(1 + c / 97.0);
     for (int i = 1; i <= iterations; i++) {
       long began = System.nanoTime();
       double[][] sums = points.aggregate(new double[CLUSTERS][FEATURES + 1],

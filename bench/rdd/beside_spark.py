@@ -63,7 +63,7 @@ def k_means(bench: Any, cluster: Any, spark: Spark) -> Row:
         lambda: cluster.job(bench.references / "bench_rdd_programs", "kmeans", "/points", ITERATIONS),
         lambda: spark.run("kmeans", local, ITERATIONS))
     centers = zip(figures("center", jobs[0].output), figures("center", outputs[0]))
-    if sum(abs(a - b) < 1e-4 for a, b in centers) != 10:
+    if sum(abs(a - b) < 1e-5 for a, b in centers) != 10:
         raise Failed("the centers of k-means differ from Spark's")
     return row("k-means, 5 M cached points, a later iteration", [job.later_iterations() for job in jobs],
                [median(figures("iteration", output)[1:]) for output in outputs], 0.33)

@@ -3,6 +3,7 @@
 //   kmeans POINTS ITERATIONS | sort IN OUT | join LEFT RIGHT OUT | pairs COUNT STEP OUT
 #include <tusk/rdd_operators.h>
 
+#include <cmath>
 #include <random>
 
 #include "examples/logistic_regression/rdd_way.h"
@@ -47,7 +48,8 @@ void Merge(Sums& sums, const Sums& part) {
 tusk::Status KMeans(tusk::Session& session, const Args& args) {
   const auto points = logistic_regression::ReadPoints(session, args.at(1)).Cache();
   Centers centers{};
-  for (size_t c = 0; c < kClusters; ++c) centers[c][c] = 1;
+  // No point is equally far from two such centers. Rounding would decide that, in Java otherwise.
+  for (size_t c = 0; c < kClusters; ++c) centers[c][c] = std::sqrt(1 + c / 97.0);
   for (int i = 1; i <= std::stoi(args.at(2)); ++i) {
     const logistic_regression::IterationClock clock;
     const auto add = [](const Centers& at, Sums& to, const Point& p) { AddToNearest(at, p, to); };
