@@ -39,7 +39,7 @@ bool Print(std::string_view bytes, std::string* out) {
 bool PrintVLong(std::string_view bytes, std::string* out) {
   ByteReader in(bytes);
   int64_t value = 0;
-  if (!ReadVLong(&in, &value) || !in.AtEnd()) return false;
+  if (!ReadVlong(&in, &value) || !in.AtEnd()) return false;
   Writable<int64_t>::AppendText(value, out);
   return true;
 }
@@ -62,29 +62,6 @@ constexpr NamedPrinter kPrinters[] = {kPrinter<std::string_view>,
                                       {"org.apache.hadoop.io.VLongWritable", &PrintVLong}};
 
 }  // namespace
-
-// A number from -112 to 127 is its one byte. Of others the first byte tells sign and length.
-void AppendVLong(std::string* out, int64_t value) {
-  if (value >= -112 && value <= 127) return out->push_back(static_cast<char>(value));
-  const auto bits = static_cast<uint64_t>(value < 0 ? ~value : value);
-  const int bytes = (71 - std::countl_zero(bits)) / 8;
-  out->push_back(static_cast<char>((value < 0 ? -120 : -112) - bytes));
-  for (int i = bytes - 1; i >= 0; --i) out->push_back(static_cast<char>(bits >> (8 * i)));
-}
-
-bool ReadVLong(ByteReader* in, int64_t* value) {
-  int8_t first = 0;
-  if (!in->ReadBigEndian(&first)) return false;
-  *value = first;
-  if (first >= -112) return true;
-  const bool negative = first < -120;
-  std::string_view bytes;
-  if (!in->ReadBytes(static_cast<size_t>((negative ? -120 : -112) - first), &bytes)) return false;
-  uint64_t bits = 0;
-  for (const char byte : bytes) bits = bits << 8 | static_cast<uint8_t>(byte);
-  *value = static_cast<int64_t>(negative ? ~bits : bits);
-  return true;
-}
 
 StatusOr<WritablePrinter> PrinterOf(std::string_view java_class) {
   for (const auto& [name, printer] : kPrinters) {

@@ -18,15 +18,12 @@
 #include "common/base/bytes.h"
 #include "common/base/macros.h"
 #include "common/base/status.h"
+#include "common/base/vlong.h"
 #include "mapreduce/api/writable.h"
 
 namespace tusk {
 
 namespace mapreduce {
-
-// Hadoop's integers of variable length (WritableUtils).
-TUSK_EXPORT void AppendVLong(std::string* out, int64_t value);
-TUSK_EXPORT bool ReadVLong(ByteReader* in, int64_t* value);
 
 // Appends what Java's toString() gives for a serialized object. Returns false for other bytes.
 using WritablePrinter = bool (*)(std::string_view bytes, std::string* out);
@@ -38,13 +35,13 @@ struct JavaText {
   static constexpr std::string_view kClass = "org.apache.hadoop.io.Text";
 
   static void Encode(std::string_view value, std::string* out) {
-    AppendVLong(out, static_cast<int64_t>(value.size()));
+    AppendVlong(out, static_cast<int64_t>(value.size()));
     out->append(value);
   }
   static bool Decode(std::string_view bytes, T* out) {
     ByteReader in(bytes);
     int64_t size = 0;
-    if (!ReadVLong(&in, &size) || size != std::ssize(in.rest())) return false;
+    if (!ReadVlong(&in, &size) || size != std::ssize(in.rest())) return false;
     *out = in.rest();
     return true;
   }

@@ -63,7 +63,7 @@ StatusOr<int64_t> SequenceDecoder::TakeVLong() {
   ASSIGN_OR_RETURN(const std::string_view bytes, Peek(kLongestVLong));
   ByteReader in(bytes);
   int64_t value = 0;
-  if (!ReadVLong(&in, &value)) return Corrupt("it ends too early");
+  if (!ReadVlong(&in, &value)) return Corrupt("it ends too early");
   Skip(bytes.size() - in.rest().size());
   return value;
 }
@@ -171,7 +171,7 @@ Status SequenceDecoder::ReadBlock() {
 bool SequenceDecoder::Column::Next(std::string_view* item) {
   ByteReader in(std::string_view(lengths).substr(lengths_at));
   int64_t length = 0;
-  if (!ReadVLong(&in, &length) || static_cast<size_t>(length) > bytes.size() - bytes_at)
+  if (!ReadVlong(&in, &length) || static_cast<size_t>(length) > bytes.size() - bytes_at)
     return false;
   lengths_at = lengths.size() - in.rest().size();
   *item = std::string_view(bytes).substr(bytes_at, static_cast<size_t>(length));
@@ -221,9 +221,9 @@ Status SequenceEncoder::Add(std::string_view key, std::string_view value, std::s
   }
   if (!header_.blocks) return WriteRecord(key, value, out);
   if (since_sync_ + size > kMostBytes / 2) RETURN_IF_ERROR(WriteBlock(out));
-  AppendVLong(&key_lengths_, std::ssize(key));
+  AppendVlong(&key_lengths_, std::ssize(key));
   keys_.append(key);
-  AppendVLong(&value_lengths_, std::ssize(value));
+  AppendVlong(&value_lengths_, std::ssize(value));
   values_.append(value);
   ++records_;
   since_sync_ += std::max<int64_t>(size, 1);
@@ -251,7 +251,7 @@ Status SequenceEncoder::WriteRecord(std::string_view key, std::string_view value
 Status SequenceEncoder::WriteBlock(std::string* out) {
   if (records_ == 0) return Status::Ok();
   out->append(sync_);
-  AppendVLong(out, records_);
+  AppendVlong(out, records_);
   for (std::string* part : {&key_lengths_, &keys_, &value_lengths_, &values_}) {
     ASSIGN_OR_RETURN(const std::string packed, Compress(header_.codec, *part));
     Text::Encode(packed, out);
