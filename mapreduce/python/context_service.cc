@@ -60,7 +60,9 @@ StatusOr<Fields> ContextService::Answer(const std::string& verb, Message& reques
     held_.erase(LineageId(request.Int()));
   } else if (verb == "storage") {
     const LineageId node(request.Int());
-    engine_->SetStorage(node, {.memory = request.Int() != 0, .disk = request.Int() != 0});
+    engine_->SetStorage(
+        node,
+        {.memory = request.Int() != 0, .disk = request.Int() != 0, .replicas = request.Int()});
   } else if (verb == "cancel") {
     if (const auto job = jobs_.find(request.Text()); job != jobs_.end())
       job->second.cancelled = true;

@@ -52,11 +52,13 @@ StatusOr<Fields> TaskService::OpenNode(Message& request) {
   ASSIGN_OR_RETURN(const auto inputs, InputsOf(request));
   std::string writer;
   if (inputs->storage().cached()) {
-    std::unique_ptr<Stream> hit = FindCached(*task_, inputs->node(), inputs->partition());
+    std::unique_ptr<Stream> hit =
+        BatchesOf(task_->blocks().Find(inputs->node(), inputs->partition()));
     task_->counters().Add(counter::kTuskGroup, hit ? counter::kCacheHits : counter::kCacheMisses,
                           1);
     if (hit != nullptr) return Fields{Register(std::move(hit))};
-    cache_writers_.try_emplace(++last_number_, task_, *inputs);
+    cache_writers_.try_emplace(++last_number_, task_, inputs->node(), inputs->partition(),
+                               inputs->storage());
     writer = std::to_string(last_number_);
   }
   Fields answer{writer};
@@ -95,7 +97,7 @@ StatusOr<Fields> TaskService::Cache(Message& request) {
   }
   ASSIGN_OR_RETURN(auto gathered, writer->second.Finish());
   cache_writers_.erase(writer);
-  return gathered == nullptr ? Fields() : Fields{Register(std::move(gathered))};
+  return gathered.has_value() ? Fields{Register(BatchesOf(std::move(gathered)))} : Fields();
 }
 
 // The key stays empty: equal Python keys may pickle to different bytes, so only workers see them.

@@ -23,7 +23,7 @@
 #include <vector>
 
 #include "mapreduce/api/huge_pages.h"
-#include "mapreduce/engine/plan/block_store.h"
+#include "mapreduce/engine/plan/cached_chunks.h"
 #include "mapreduce/engine/plan/memory_ledger.h"
 #include "mapreduce/rdd/operator.h"
 #include "mapreduce/rdd/record_size.h"
@@ -112,18 +112,6 @@ class CachedRecords final : public mapreduce::CachedPartition {
   int64_t bytes_ = 0;
 };
 
-// A cached partition of a serialized storage level: the chunks that would lie on disk.
-struct CachedChunks final : mapreduce::CachedPartition {
-  int64_t memory_bytes() const override { return bytes; }
-  Status Encode(const std::function<Status(std::string_view)>& append) const override {
-    for (const std::string& chunk : chunks) RETURN_IF_ERROR(append(chunk));
-    return Status::Ok();
-  }
-
-  std::vector<std::string> chunks;
-  int64_t bytes = 0;
-};
-
 // T is what the parent pushes and what is cached: views do not get here (Rdd::Cache owns them
 // first).
 template <class T>
@@ -168,7 +156,10 @@ struct CacheOp final : Stage<T> {
 
   Status PushMemory(TaskContext& task,
                     const std::shared_ptr<const mapreduce::CachedPartition>& cached) {
-    if (serialized) return cached->Encode([this](std::string_view c) { return PushChunk(c); });
+    // A replica is encoded, whatever the level says.
+    if (dynamic_cast<const mapreduce::CachedChunks*>(cached.get()) != nullptr) {
+      return cached->Encode([this](std::string_view chunk) { return PushChunk(chunk); });
+    }
     return static_cast<const CachedRecords<T>&>(*cached).ForEachBatch(
         [&](std::span<const T> batch) -> Status {
           RETURN_IF_ERROR(task.Check());
@@ -259,7 +250,7 @@ struct CacheOp final : Stage<T> {
   std::optional<mapreduce::MemoryShare> share;
   std::shared_ptr<CachedRecords<T>> records = std::make_shared<CachedRecords<T>>();
   std::unique_ptr<mapreduce::CachedBlockWriter> disk;
-  std::shared_ptr<CachedChunks> chunks = std::make_shared<CachedChunks>();
+  std::shared_ptr<mapreduce::CachedChunks> chunks = std::make_shared<mapreduce::CachedChunks>();
   std::vector<T> decoded;
   bool serialized = false;
   bool gathering = false;

@@ -151,10 +151,32 @@ TEST(RddStorageTest, EveryLevelGivesTheRecordsBack) {
   ForEachTrial([](Trial& t) {
     for (const StorageLevel level :
          {StorageLevel::MemoryOnly(), StorageLevel::MemoryOnlySer(), StorageLevel::MemoryAndDisk(),
-          StorageLevel::MemoryAndDiskSer(), StorageLevel::DiskOnly()}) {
+          StorageLevel::MemoryAndDiskSer(), StorageLevel::DiskOnly(),
+          StorageLevel::MemoryOnly().Replicated(2),
+          StorageLevel::MemoryAndDiskSer().Replicated(INT32_MAX)}) {
       EXPECT_TRUE(Same(t.Records(t.left.Persist(level)), t.left_pairs));
     }
   });
+}
+
+TEST(RddStorageTest, WithReplicasNothingIsComputedAgainAsOneNodeAfterTheOtherDies) {
+  for (const auto mode : {mapreduce::JobMode::kMemory, mapreduce::JobMode::kDisk}) {
+    for (const auto& [replicas, records] : {std::pair(2, 20'000), {3, 20'000}, {2, 3}}) {
+      Trial t({.runners = 4, .mode = mode});
+      const Pairs pairs = RandomPairs(3, records, 100, 40);
+      const auto cached =
+          t.Source(pairs, 7).Persist(StorageLevel::MemoryOnly().Replicated(replicas));
+      EXPECT_TRUE(Same(t.Records(cached), pairs));
+      for (int round = 0; round < 4; ++round) {
+        for (int lost = 1; lost < replicas; ++lost) t.KillNode();
+        EXPECT_TRUE(Same(t.Records(cached), pairs));
+        EXPECT_EQ(t.Counter(counter::kCacheHits), 7);
+      }
+      mapreduce::ProgramDetail detail;
+      t.local.driver().Snapshot(&detail);
+      EXPECT_EQ(detail.cached.at(0).recomputed, 0);
+    }
+  }
 }
 
 TEST(RddStorageTest, SerializedRecordsFitWhereObjectsDoNot) {

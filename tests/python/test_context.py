@@ -13,8 +13,8 @@ import time
 import typing
 from operator import add
 
-from session import DEEP, WithContext, alive, eventually
-from tusk import BarrierTaskContext, InheritableThread, SparkFiles, TaskContext
+from session import DEEP, ON_CLUSTER, WithContext, alive, eventually
+from tusk import BarrierTaskContext, InheritableThread, SparkFiles, StorageLevel, TaskContext
 from tusk._worker.task import current_task
 from tusk.errors import PythonException, SparkException
 
@@ -220,3 +220,21 @@ class Features(WithContext):
         self.assertRaisesRegex(SparkException, "equally often", uneven.count)
         too_many = self.sc.range(1, numSlices=5000).barrier().mapPartitions(iter)
         self.assertRaisesRegex(SparkException, "needs 5000 slots", too_many.count)
+
+
+class Replicas(WithContext):
+    settings = {"spark.task.maxFailures": 4}
+
+    def test_random_records_outlive_the_runner_that_made_them(self):
+        if not ON_CLUSTER:
+            self.skipTest("local[N] has no runner to lose")
+
+        def runner():
+            with open(f"/proc/{os.getppid()}/stat") as stat:
+                return int(stat.read().rsplit(")", 1)[1].split()[1])
+
+        eventually(lambda: len(set(self.sc.range(9, numSlices=9).map(lambda _: runner()).collect())) > 1)
+        made = self.sc.range(1000, numSlices=1).map(lambda _: (runner(), os.urandom(100)))
+        records = made.persist(StorageLevel.MEMORY_ONLY_2).collect()
+        os.kill(records[0][0], signal.SIGKILL)
+        self.assertEqual(made.collect(), records)

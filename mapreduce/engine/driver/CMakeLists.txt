@@ -6,6 +6,8 @@ tusk_library(
        running_attempts.cc
        attempt_log.cc
        cache_history.cc
+       cache_replicas.cc
+       copy_job.cc
        shuffle_skew.cc
        dag_scheduler.cc
        stage_status.cc

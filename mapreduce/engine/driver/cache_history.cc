@@ -32,7 +32,9 @@ void CacheHistory::Apply(const LineageNode& of, RunnerId runner, const CachedCha
   const auto [copies, first_time] = node.holders.try_emplace(change.partition);
   // A holder also reports when it has moved a partition to its disk.
   const bool new_holder = copies->second.insert_or_assign(runner, change).second;
-  if (new_holder && !first_time) ++node.detail.recomputed;
+  const auto held = std::ssize(copies->second);
+  const bool replica = held > 1 && held <= of.storage.replicas;
+  if (new_holder && !first_time && !replica) ++node.detail.recomputed;
   if (nodes_.size() > kNodesKept) nodes_.erase(nodes_.begin());
 }
 

@@ -342,6 +342,8 @@ TaskPreference DagScheduler::PreferenceOf(const StageState& stage, int partition
   if (stage.barrier) return preference;  // Its other tasks would wait while this one does.
   for (const NodePartition& at : PartitionsBehind(*lineage_, stage.plan->last, partition)) {
     const auto node = lineage_->Find(at.node);
+    if (!node->runners.empty())
+      return {.runners = {node->runners.at(at.partition)}, .pinned = true};
     if (node->storage.cached()) {
       if (const auto* holders = cache_.Holders(at)) {
         preference.runners.assign(holders->begin(), holders->end());
@@ -428,7 +430,8 @@ bool DagScheduler::MaySpeculate(const TaskAttemptId& id) const {
   // Before half of the tasks are done, nobody knows what is slow.
   if (2 * stage->count(Phase::kDone) < std::ssize(stage->tasks)) return false;
   const TaskState& task = stage->tasks.at(id.partition);
-  return task.Runs(id.serial) && !task.speculated && task.commit_granted == 0;
+  return task.Runs(id.serial) && !task.speculated && task.commit_granted == 0 &&
+         !PreferenceOf(*stage, id.partition).pinned;
 }
 
 bool DagScheduler::MayCommit(const TaskAttemptId& id) {
@@ -638,13 +641,20 @@ std::optional<StageId> DagScheduler::ForgetShuffle(ShuffleId shuffle) {
 }
 
 void DagScheduler::CacheChanged(RunnerId runner, const CachedChange& change) {
+  if (const auto node = lineage_->Find(change.node)) {
+    const NodePartition at{change.node, change.partition};
+    if (change.present && cache_.Holders(at) == nullptr) {
+      replicas_.Computed(at, node->storage, change.bytes);
+    }
+    cache_history_.Apply(*node, runner, change);
+  }
   cache_.Apply(runner, change);
-  if (const auto node = lineage_->Find(change.node)) cache_history_.Apply(*node, runner, change);
   inputs_changed_ = true;
 }
 
 void DagScheduler::ForgetCached(LineageId node) {
   cache_.Forget(node);
+  replicas_.Forget(node);
   cache_history_.Release(node);
   inputs_changed_ = true;
 }
@@ -672,6 +682,7 @@ void DagScheduler::RunnerLost(RunnerId runner, const std::string& host, const st
   }
   NoteLost(outputs_.LoseRunner(runner));
   cache_.LoseRunner(runner);
+  replicas_.RunnersChanged();
   cache_history_.LoseRunner(runner);
   inputs_changed_ = true;
 }

@@ -32,6 +32,7 @@
 #include "common/base/status.h"
 #include "mapreduce/engine/driver/cache_history.h"
 #include "mapreduce/engine/driver/cache_locations.h"
+#include "mapreduce/engine/driver/cache_replicas.h"
 #include "mapreduce/engine/driver/map_outputs.h"
 #include "mapreduce/engine/driver/shuffle_skew.h"
 #include "mapreduce/engine/driver/task_scheduler.h"
@@ -173,6 +174,10 @@ class DagScheduler {
   // Nobody can need it any more. Returns its map stage, if one was made.
   std::optional<StageId> ForgetShuffle(ShuffleId shuffle);
   void ForgetCached(LineageId node);
+  void RunnerCame() { replicas_.RunnersChanged(); }
+  std::vector<PartitionCopy> TakeCopies(const CacheReplicas::Hosts& hosts, int64_t bytes) {
+    return replicas_.TakeRound(cache_, hosts, bytes);
+  }
 
   const StageState* FindStage(StageId id) const;
 
@@ -258,6 +263,7 @@ class DagScheduler {
   MapOutputs outputs_;
   CacheLocations cache_;
   CacheHistory cache_history_;
+  CacheReplicas replicas_;
   std::vector<std::pair<RunnerId, TaskAttemptId>> losers_;  // The next Advance kills them.
   Counters counters_;
   // A failed job's map outputs stay in use, so their results wait for the next job that succeeds.

@@ -4,6 +4,7 @@
 
 #include "common/base/check.h"
 #include "common/base/log.h"
+#include "mapreduce/engine/driver/copy_job.h"
 
 namespace tusk::mapreduce {
 namespace {
@@ -64,7 +65,8 @@ ShuffleId Driver::NewShuffle() {
 }
 
 StorageLevel Driver::InThisMode(StorageLevel storage) const {
-  return options_.mode == JobMode::kDisk && storage.cached() ? StorageLevel::DiskOnly() : storage;
+  if (options_.mode != JobMode::kDisk || !storage.cached()) return storage;
+  return StorageLevel::DiskOnly().Replicated(storage.replicas);
 }
 
 void Driver::SetStorage(LineageId node, StorageLevel storage) {
@@ -88,11 +90,39 @@ StatusOr<JobResult> Driver::Run(const JobRequest& request) {
     number = JobNumber(++last_job_);
   }
   auto result = RunJob(number, request);
-  if (!result.ok()) {
+  if (result.ok()) {
+    Replicate(number, request);
+  } else {
     MutexLock lock(mu_);
     last_failure_ = result.status().message();
   }
   return result;
+}
+
+// Copies on their way take memory from the cache, so a round is a small part of all there is.
+std::vector<PartitionCopy> Driver::NextCopies() {
+  MutexLock lock(mu_);
+  CacheReplicas::Hosts hosts;
+  int64_t memory_bytes = 0;
+  for (const auto& [id, runner] : runners_) {
+    if (runner.silent || runner.disconnected) continue;
+    hosts[id] = runner.hello.host;
+    memory_bytes += runner.hello.memory_bytes;
+  }
+  return dag_.TakeCopies(hosts, memory_bytes / 16);
+}
+
+void Driver::Replicate(JobNumber number, const JobRequest& ended) {
+  for (auto copies = NextCopies(); !copies.empty(); copies = NextCopies()) {
+    StatusOr<JobRequest> job = CopyJob(*this, copies);
+    CHECK(job.ok()) << job.status().message();
+    const auto until_done = Hold(job->node);
+    job->watch = ended.watch;
+    if (const auto done = RunTasks(number, *job, ""); !done.ok()) {
+      LOG_WARN("cached partitions have fewer replicas than asked for: {}", done.status());
+      return;
+    }
+  }
 }
 
 std::string Driver::last_failure() const {
@@ -333,6 +363,7 @@ StatusOr<RunnerId> Driver::Admit(const RunnerHello& hello, std::shared_ptr<Runne
   runner.status.memory_budget_bytes = hello.memory_bytes;
   for (const std::string& address : hello.addresses) tasks_.AddAddress(address, hello.host);
   tasks_.AddRunner(id, hello.host, hello.rack, hello.slots);
+  dag_.RunnerCame();
   LOG_INFO("runner registered id={} container={} host={} slots={}", id, hello.container, hello.host,
            hello.slots);
   AdvanceLocked();
@@ -499,6 +530,7 @@ void Driver::SpeaksAgainLocked(RunnerId id, RunnerState& runner) {
   }
   EmptyOutboxLocked(runner);
   tasks_.AddRunner(id, runner.hello.host, runner.hello.rack, runner.hello.slots);
+  dag_.RunnerCame();
   AdvanceLocked();
 }
 

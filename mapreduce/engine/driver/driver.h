@@ -182,6 +182,10 @@ class Driver final : public Engine {
                                const std::string& work_directory) EXCLUDES(mu_);
   // Returns when the job is over. Meanwhile it calls JobRequest::watch, without the lock.
   void Await(JobNumber number, const JobRequest& request, const Waiter& waiter) EXCLUDES(mu_);
+  // Makes the replicas of cached partitions that are due, as further work of the job that has just
+  // ended. A failure is only logged: lineage can make up for a replica that is missing.
+  void Replicate(JobNumber number, const JobRequest& ended) EXCLUDES(mu_);
+  std::vector<PartitionCopy> NextCopies() EXCLUDES(mu_);
   StorageLevel InThisMode(StorageLevel storage) const;
   void Tick() EXCLUDES(mu_);
 

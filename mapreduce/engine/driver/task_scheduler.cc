@@ -176,6 +176,7 @@ bool TaskScheduler::WorthStealing(const Stage& stage, int partition, const Waiti
   bool served = false;
   for (const RunnerId runner : task.preference.runners) served |= runners_.contains(runner);
   for (const std::string& host : task.preference.hosts) served |= HostIsServed(host);
+  if (served && task.preference.pinned && stage.failures.empty()) return false;
   if (!served || now - stage.last_local >= options_.locality_wait) return true;
   if (stage.finished == 0) return false;
   const Duration average = stage.run_time / stage.finished;

@@ -30,6 +30,7 @@ namespace tusk::mapreduce {
 struct TaskPreference {
   std::vector<RunnerId> runners;  // hold what it would compute
   std::vector<std::string> hosts;
+  bool pinned = false;  // It goes elsewhere only when its runner is gone or tasks have failed.
 };
 
 struct Assignment {

@@ -4,6 +4,7 @@ tusk_library(
        code_registry.cc
        dependency.cc
        lineage.cc
+       cached_chunks.cc
        stage.cc
        counters.cc
        output_committer.cc

@@ -24,6 +24,7 @@ std::string LineOf(const LineageNode& node) {
     line += node.storage.memory && node.storage.disk ? " [cached: memory and disk"
             : node.storage.memory                    ? " [cached: memory"
                                                      : " [cached: disk";
+    if (node.storage.replicas > 1) line += ", " + std::to_string(node.storage.replicas) + " times";
     line += node.storage.serialized ? ", serialized]" : "]";
   }
   return line;

@@ -26,6 +26,8 @@ struct StorageLevel {
   // Records lie in memory encoded: smaller, and slower to read. Only the cache operator cares, and
   // has it bound; it does not travel with a stage.
   bool serialized = false;
+  // So many runners hold each partition, as far as there are runners. Only the driver cares.
+  int replicas = 1;
 
   bool cached() const { return memory || disk; }
   static StorageLevel None() { return {}; }
@@ -34,6 +36,8 @@ struct StorageLevel {
   static StorageLevel MemoryOnlySer() { return {true, false, true}; }
   static StorageLevel MemoryAndDiskSer() { return {true, true, true}; }
   static StorageLevel DiskOnly() { return {false, true}; }
+  // Spark's MEMORY_ONLY_2 is MemoryOnly().Replicated(2).
+  StorageLevel Replicated(int times) const { return {memory, disk, serialized, times}; }
   bool operator==(const StorageLevel&) const = default;
 };
 
@@ -59,6 +63,8 @@ struct LineageNode {
   std::string partitioner;
   // All tasks of a stage with this node run at the same time, and all run again when one fails.
   bool barrier = false;
+  // If not empty, it names for each partition the runner that its task waits for.
+  std::vector<RunnerId> runners;
 };
 
 // Threads: thread-safe.

@@ -172,7 +172,7 @@ class Core:
 
     def _store(self, level: StorageLevel) -> RDD:
         node = self._node()
-        node.link.tell("storage", node.id, level.useMemory, level.useDisk)
+        node.link.tell("storage", node.id, level.useMemory, level.useDisk, level.replication)
         node.level, self.is_cached = level, level.useMemory or level.useDisk
         return self._rdd
 
