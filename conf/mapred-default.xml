@@ -79,7 +79,7 @@
   <property>
     <name>mapreduce.task.timeout</name>
     <value>600000</value>
-    <description>How many milliseconds a streaming program may neither read, write nor end; 0: for ever. Tasks in C++ may stand still for ever unless a job sets this key.</description>
+    <description>How many milliseconds a streaming program may neither read, write nor end; 0: for ever. Mappers and reducers in C++, and Python tasks, may stand still for ever unless a job sets this key; those of C++ RDDs always may.</description>
   </property>
   <property>
     <name>mapreduce.map.env</name>

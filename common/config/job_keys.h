@@ -78,13 +78,14 @@ inline constexpr BoolKey kMarkSuccessfulJobs{
     .name = "mapreduce.fileoutputcommitter.marksuccessfuljobs",
     .fallback = true,
     .doc = "Whether a job that succeeded leaves an empty file _SUCCESS in its output folder."};
-inline constexpr IntKey kTaskTimeout{.name = "mapreduce.task.timeout",
-                                     .fallback = 600000,
-                                     .min = 0,
-                                     .doc =
-                                         "How many milliseconds a streaming program may neither "
-                                         "read, write nor end; 0: for ever. Tasks in C++ "
-                                         "may stand still for ever unless a job sets this key."};
+inline constexpr IntKey kTaskTimeout{
+    .name = "mapreduce.task.timeout",
+    .fallback = 600000,
+    .min = 0,
+    .doc =
+        "How many milliseconds a streaming program may neither "
+        "read, write nor end; 0: for ever. Mappers and reducers in C++, and Python tasks, "
+        "may stand still for ever unless a job sets this key; those of C++ RDDs always may."};
 inline constexpr StringKey kMapEnvironment{
     .name = "mapreduce.map.env",
     .doc =

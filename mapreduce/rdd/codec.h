@@ -2,7 +2,7 @@
 //
 // Looked up in this order: a specialisation of Codec<T>; `Encode(const T&, Writer&)` and
 // `Decode(Reader&, T&)` found by argument-dependent look-up; arithmetic types, enums, strings,
-// pairs, tuples, arrays, optionals, vectors, maps; a type with `auto Fields() { return std::tie(a,
+// pairs, tuples, arrays, optionals, vectors, sets, maps; a type with `auto Fields() { return std::tie(a,
 // b); }`; a plain aggregate of 1 to 16 fields. Both sides are the same binary: native byte order,
 // no versions. Not serializable, on purpose: pointers, references, string_views as fields, private
 // members.
@@ -11,6 +11,7 @@
 #include <array>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -19,6 +20,7 @@
 #include <utility>
 #include <vector>
 
+#include "mapreduce/api/writable.h"
 #include "mapreduce/engine/plan/serializer.h"
 
 namespace tusk {
@@ -116,6 +118,8 @@ concept PlainAggregate =
     std::is_aggregate_v<T> && std::is_class_v<T> && !HasAdlCodec<T> && !HasFields<T>;
 template <class T>
 concept Number = std::is_arithmetic_v<T> || std::is_enum_v<T>;
+template <class T>
+concept Set = std::is_same_v<T, std::set<typename T::key_type>> && !HasAdlCodec<T>;
 
 template <class T>
 struct IsCodable;
@@ -281,6 +285,31 @@ struct Codec<std::map<K, V>> : internal::MapCodec<std::map<K, V>> {};
 template <class K, class V>
 struct Codec<std::unordered_map<K, V>> : internal::MapCodec<std::unordered_map<K, V>> {};
 
+// It goes by a concept, so that a program's own Codec<std::set<T>> takes precedence.
+template <internal::Set T>
+  requires Serializable<typename T::key_type>
+struct Codec<T> {
+  static void Encode(const T& values, Writer& out) {
+    out.Varint(values.size());
+    for (const auto& value : values) internal::EncodeAll(out, value);
+  }
+  static void Decode(Reader& in, T& values) {
+    std::vector<typename T::key_type> list;
+    internal::DecodeAll(in, list);
+    values = T(std::move_iterator(list.begin()), std::move_iterator(list.end()));
+  }
+};
+
+// It takes a byte, since records without any could not be counted.
+template <>
+struct Codec<NullWritable> {
+  static void Encode(NullWritable, Writer& out) { out.Raw(false); }
+  static void Decode(Reader& in, NullWritable&) {
+    bool unused = false;
+    in.Raw(&unused);
+  }
+};
+
 template <internal::HasFields T>
 struct Codec<T> {
   static void Encode(const T& value, Writer& out) {
@@ -311,6 +340,8 @@ template <class T>
     HasAdlCodec<T> || requires(const T& v, Writer& w) {
   Codec<T>::Encode(v, w);
 }>{};
+template <>
+struct IsCodable<NullWritable> : std::true_type {};
 template <>
 struct IsCodable<std::string_view> : std::false_type {};
 template <class T>

@@ -1,6 +1,8 @@
 // Takes what FlatMap and MapPartitions produce, any number of records for one.
 #pragma once
 
+#include <deque>
+#include <functional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -10,14 +12,16 @@
 
 namespace tusk {
 
-// Views that were emitted must stay valid until the function returns.
+// A view, alone or in a pair, may be of any string: Emit copies what would not last. Views within
+// other types must point into the function's record or its bound values.
 template <class U>
 class Emitter {
  public:
   virtual ~Emitter() = default;
 
   void Emit(U record) {
-    const bool full = size_.Add(record);
+    KeepViews(record);
+    const bool full = size_.Add(record) || copied_bytes_ > kBatchBytes;
     batch_.push_back(std::move(record));
     if (full) FlushBatch();
   }
@@ -29,12 +33,32 @@ class Emitter {
   void FlushBatch() {
     if (!batch_.empty() && status_.ok()) status_ = PushOn(batch_);
     batch_.clear();
+    copies_.clear();
+    copied_bytes_ = 0;
     size_.Clear();
   }
   // The first error of a batch that was passed on.
   const Status& status() const { return status_; }
 
+  std::string_view lasting_;  // These bytes stay until the batch has left.
+
  private:
+  template <class T>
+  void KeepViews(T& part) {
+    if constexpr (std::is_same_v<T, std::string_view>) {
+      const std::less_equal<> not_after;
+      if (not_after(lasting_.begin(), part.begin()) && not_after(part.end(), lasting_.end()))
+        return;
+      copied_bytes_ += std::ssize(part);
+      part = copies_.emplace_back(part);
+    } else if constexpr (encoding::HoldsView<T>::value) {
+      KeepViews(part.first);
+      KeepViews(part.second);
+    }
+  }
+
+  std::deque<std::string> copies_;
+  int64_t copied_bytes_ = 0;
   std::vector<U> batch_;
   rdd::BatchSize<U> size_;
   Status status_;

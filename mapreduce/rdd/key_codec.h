@@ -129,6 +129,9 @@ void AppendKey(const K& key, std::string* out) {
 
 template <class K>
 bool DecodeKey(std::string_view bytes, K* key) {
+  static_assert(
+      !encoding::HoldsView<K>::value,
+      "A key that is a tuple, a vector or a struct must own its bytes: use std::string in it");
   if constexpr (IsWritable<K>) {
     return Writable<K>::Decode(bytes, key);
   } else if constexpr (std::is_enum_v<K>) {
@@ -175,6 +178,17 @@ void EncodeKey(const K& key, std::string* out) {
   out->clear();
   AppendKey(key, out);
 }
+
+// Orders keys as a shuffle does, whatever their operator< says.
+struct ByKeyBytes {
+  template <class K>
+  bool operator()(const K& a, const K& b) const {
+    std::string bytes[2];
+    AppendKey(a, &bytes[0]);
+    AppendKey(b, &bytes[1]);
+    return bytes[0] < bytes[1];
+  }
+};
 
 // Writes a key for people: its parts in brackets, and "?" for what has no text.
 template <class K>

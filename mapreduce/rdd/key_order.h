@@ -28,13 +28,30 @@ consteval bool HasOrder() {
   }
 }
 
+// Whether comparing two K calls an operator< of the user's.
+template <class K>
+consteval bool HasOwnLess() {
+  if constexpr (!std::is_class_v<K> || std::is_same_v<Owned<K>, std::string> ||
+                !requires(const K& key) { key < key; }) {
+    return false;
+  } else if constexpr (internal::kSequence<K>) {
+    return HasOwnLess<typename K::value_type>();
+  } else if constexpr (internal::kTuple<K>) {
+    return []<size_t... I>(std::index_sequence<I...>) {
+      return Serializable<K> && (HasOwnLess<std::tuple_element_t<I, K>>() || ...);
+    }(std::make_index_sequence<std::tuple_size_v<K>>());
+  } else {
+    return Serializable<K>;
+  }
+}
+
 // Notices when a class of the user's has an operator< that says something else than its bytes,
 // which would otherwise be ignored without a word. It compares each key with the one before.
 template <class K>
 class OrderCheck {
  public:
   void See(const K& key, std::string_view bytes) {
-    if constexpr (HasOwnLess()) {
+    if constexpr (HasOwnLess<K>()) {
       if (last_.has_value() &&
           ((key < *last_ && bytes >= last_bytes_) || (*last_ < key && bytes <= last_bytes_))) {
         throw std::logic_error(
@@ -47,15 +64,6 @@ class OrderCheck {
   }
 
  private:
-  static consteval bool HasOwnLess() {
-    if constexpr (!std::is_class_v<K> || std::is_same_v<Owned<K>, std::string> ||
-                  internal::kTuple<K> || internal::kSequence<K>) {
-      return false;
-    } else {
-      return Serializable<K> && requires(const K& key) { key < key; };
-    }
-  }
-
   std::optional<K> last_;
   std::string last_bytes_;
 };

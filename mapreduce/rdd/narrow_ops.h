@@ -96,6 +96,7 @@ struct StageEmitter final : Emitter<U> {
     this->FlushBatch();
     return this->status();
   }
+  using Emitter<U>::lasting_;
   Stage<U>* stage = nullptr;
 };
 
@@ -114,10 +115,11 @@ struct FlatMapOp final : Stage<T> {
         kKind, function.where, this->partition_, [&] { return records; },
         [&] {
           for (const T& record : in) {
+            if constexpr (std::is_same_v<Owned<T>, std::string>) emitter.lasting_ = record;
             if constexpr (std::is_invocable_v<F, const S&..., const T&, Emitter<U>&>) {
               function(record, static_cast<Emitter<U>&>(emitter));
             } else {
-              for (auto& item : function(record)) emitter.Emit(std::move(item));
+              for (auto&& item : function(record)) emitter.Emit(std::move(item));
             }
             ++records;
           }

@@ -75,11 +75,31 @@ void EncodeOwned(const T& value, Writer& out) {
 
 // Calls a function that either changes `sum` in place or returns the new sum.
 template <class F, class Sum, class T>
-void FoldInto(const F& function, Sum& sum, const T& value) {
-  if constexpr (std::is_void_v<decltype(function(sum, value))>) {
+void FoldInto(F&& function, Sum& sum, T&& value) {
+  using Result = std::remove_cvref_t<decltype(function(sum, value))>;
+  static_assert(!(std::is_integral_v<Sum> && std::is_floating_point_v<Result>),
+                "The sum has the type of its zero, which would cut off the fractions: write 0.0");
+  if constexpr (std::is_void_v<Result>) {
     function(sum, value);
+  } else if constexpr (requires { function(std::move(sum), value); }) {
+    sum = Sum(function(std::move(sum), value));
   } else {
     sum = function(sum, value);
+  }
+}
+
+// As FoldInto, for Rdd::Aggregate. Its functions may return anything beside changing a `Sum&`, and
+// programs count on that being dropped. `Own` is the user's function within `function`.
+template <class Own, class F, class Sum, class T>
+void AggregateInto(F&& function, Sum& sum, T&& value) {
+  using Result = std::remove_cvref_t<decltype(function(sum, value))>;
+  constexpr bool generic = std::is_class_v<Own> && !requires { &Own::operator(); };
+  constexpr bool by_value = requires { function(std::move(sum), value); };
+  if constexpr (by_value ? std::is_convertible_v<Result, Sum>
+                         : generic && std::is_same_v<Result, Sum>) {
+    FoldInto(function, sum, value);
+  } else {
+    function(sum, value);
   }
 }
 
@@ -113,6 +133,7 @@ struct Function {
   static_assert(std::is_empty_v<F>);
 
   template <class... A>
+    requires std::is_invocable_v<F, const S&..., A...>
   decltype(auto) operator()(A&&... args) const {
     return std::apply(
         [&](const S&... values) -> decltype(auto) {

@@ -66,7 +66,8 @@ consteval bool ViewsOutliveTheirStrings() {
                 !std::is_invocable_v<F, const S&..., const T&, Emitter<U>&> &&
                 std::is_invocable_v<F, const S&..., const T&>) {
     using Container = std::remove_cvref_t<std::invoke_result_t<F, const S&..., const T&>>;
-    return !encoding::HoldsView<typename Container::value_type>::value;
+    return !encoding::HoldsView<
+        std::remove_cvref_t<decltype(*std::begin(std::declval<Container&>()))>>::value;
   } else {
     return false;
   }
@@ -240,9 +241,11 @@ class Rdd {
   }
 
   // Kept after it was computed the first time: in memory, in disk mode on the runners' disks.
+  [[nodiscard("only the result is cached: auto kept = rdd.Cache();")]]
   Rdd<Owned<T>> Cache(Where where = Where::current()) const {
     return Persist(mapreduce::StorageLevel::MemoryOnly(), where);
   }
+  [[nodiscard("only the result is cached: auto kept = rdd.Persist(level);")]]
   Rdd<Owned<T>> Persist(mapreduce::StorageLevel level, Where where = Where::current()) const {
     static_assert(Serializable<Owned<T>>, "Cache: give the record type a Codec");
     if constexpr (std::is_same_v<T, Owned<T>>) {
@@ -302,7 +305,7 @@ class Rdd {
 
   // add(A& sum, const T& record) in the runners, or add(A& sum, std::span<const T> batch) for loops
   // over up to 1,024 records at a time; merge(A& sum, const A& part) here, in order of partitions.
-  // `zero` is where each partition begins.
+  // Both may return the new sum instead. `zero` is where each partition begins.
   template <class A, class Add, class Merge>
   StatusOr<A> Aggregate(A zero, Add add, Merge merge, Where where = Where::current()) const {
     return Aggregate(Bound<>{}, std::move(zero), add, merge, where);
@@ -321,7 +324,7 @@ class Rdd {
       for (const std::string& part_bytes : result.results) {
         A part{};
         if (!rdd::DecodeWhole(part_bytes, &part)) return DataLossError("a result does not decode");
-        merge(zero, part);
+        rdd::AggregateInto<Merge>(merge, zero, part);
       }
       return zero;
     } else {
@@ -331,10 +334,12 @@ class Rdd {
 
   // One file per partition, "part-00000"; the directory must not exist and appears at once.
   Status SaveAsTextFile(std::string directory, Where where = Where::current()) const {
-    static_assert(HasText<T>,
+    static_assert(rdd::HasRecordText<T>(),
                   "SaveAsTextFile: give the record's type a tusk::Writable with AppendText, or Map "
                   "it to a string");
-    if constexpr (HasText<T>) {
+    if (directory.empty())
+      return rdd::Refused("SaveAsTextFile", where, "Output directory not set.");
+    if constexpr (rdd::HasRecordText<T>()) {
       const auto result = rdd::RunAction(node_, mapreduce::DescriptorOf<rdd::SaveTextOp<T>>(), {},
                                          "SaveAsTextFile", where, std::move(directory));
       return result.ok() ? Status::Ok() : result.status();

@@ -38,6 +38,10 @@ int64_t HeapBytes(const T& value) {
       for (const auto& [key, mapped] : value) bytes += sum(key, mapped);
     }
     return bytes;
+  } else if constexpr (tusk::internal::Set<T>) {
+    auto bytes = static_cast<int64_t>(value.size() * (sizeof(typename T::value_type) + 48));
+    for (const auto& item : value) bytes += HeapBytes(item);
+    return bytes;
   } else if constexpr (requires {
                          value.capacity();
                          typename T::value_type;

@@ -10,6 +10,7 @@
 #include "mapreduce/api/writable.h"
 #include "mapreduce/formats/output_file.h"
 #include "mapreduce/rdd/operator.h"
+#include "mapreduce/rdd/record_text.h"
 
 namespace tusk::rdd {
 
@@ -94,7 +95,7 @@ struct ReduceOp final : Stage<T> {
 };
 
 // F adds one record, or a batch of them, to an accumulator: void(A&, const T&) or
-// void(A&, std::span<const T>), in place.
+// void(A&, std::span<const T>), in place; or it returns the new one.
 template <class F, class T, class A, class... S>
 struct AggregateOp final : Stage<T> {
   static constexpr const char* kKind = "Aggregate";
@@ -116,11 +117,11 @@ struct AggregateOp final : Stage<T> {
         [&] {
           if constexpr (std::is_invocable_v<F, const S&..., A&, const T&>) {
             for (const T& record : batch) {
-              function(sum, record);
+              AggregateInto<F>(function, sum, record);
               ++records;
             }
           } else {
-            function(sum, batch);
+            AggregateInto<F>(function, sum, batch);
             records += static_cast<int64_t>(batch.size());
           }
           return Status::Ok();
@@ -132,7 +133,6 @@ struct AggregateOp final : Stage<T> {
   int64_t records = 0;
 };
 
-// A record as a line of text: pairs as "key<TAB>value".
 template <class T>
 struct SaveTextOp final : Stage<T> {
   static constexpr const char* kKind = "SaveAsTextFile";
@@ -152,7 +152,7 @@ struct SaveTextOp final : Stage<T> {
   }
   Status Push(std::span<const T> batch) override {
     for (const T& record : batch) {
-      Writable<T>::AppendText(record, file.buffer());
+      AppendRecordText(record, file.buffer());
       file.buffer()->push_back('\n');
       RETURN_IF_ERROR(file.Flushed());
     }

@@ -18,7 +18,7 @@ tusk_test(
 
 tusk_test(
   rdd_operators_test
-  SRCS rdd_trial.cc rdd_operators_test.cc rdd_partitioning_test.cc
+  SRCS rdd_trial.cc rdd_operators_test.cc rdd_partitioning_test.cc rdd_textbook_test.cc
   DEPS tests_local_engine mapreduce_rdd
   LABELS unit
   TIMEOUT 300)

@@ -137,6 +137,12 @@ void Rdds(tusk::Session& session) {
   });
   // refused: This key type has no order. Sort by numbers, strings, or tuples, vectors or plain structs of these, or give the type a tusk::Writable
   tusk::SortBy(lines, [](std::string_view) { return std::unordered_map<int, int>(); });
+  // refused: Sorting takes no comparison, but a function that returns a record's key
+  (void)tusk::TakeOrdered(lines, 3, std::greater<>());
+  // refused: A key that is a tuple, a vector or a struct must own its bytes: use std::string in it
+  tusk::Distinct(lines.Map([](std::string_view line) { return std::tuple(line, 1); }));
+  // refused: The sum has the type of its zero, which would cut off the fractions: write 0.0
+  (void)lines.Aggregate(0, [](int sum, std::string_view) { return sum + 0.5; }, std::plus<>());
   // refused: SaveAsTextFile: give the record's type a tusk::Writable with AppendText, or Map it to a string
   (void)lines.Map([](std::string_view) { return Opaque(); }).SaveAsTextFile("/out");
 }

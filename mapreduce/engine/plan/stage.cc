@@ -1,5 +1,6 @@
 #include "mapreduce/engine/plan/stage.h"
 
+#include <algorithm>
 #include <functional>
 #include <map>
 #include <memory>
@@ -61,10 +62,8 @@ StatusOr<StageNode> ToStageNode(const Lineage& lineage, const LineageNode& node)
 }  // namespace
 
 const StageNode* StagePlan::Find(LineageId node) const {
-  for (const StageNode& candidate : nodes) {
-    if (candidate.id == node) return &candidate;
-  }
-  return nullptr;
+  const auto found = std::ranges::lower_bound(nodes, node, std::greater(), &StageNode::id);
+  return found != nodes.end() && found->id == node ? &*found : nullptr;
 }
 
 StatusOr<StagePlan> CutStage(const Lineage& lineage, LineageId last, const OpSpec& sink,
@@ -89,6 +88,7 @@ StatusOr<StagePlan> CutStage(const Lineage& lineage, LineageId last, const OpSpe
     }
   });
   RETURN_IF_ERROR(failed);
+  std::ranges::sort(plan.nodes, std::greater(), &StageNode::id);
   return plan;
 }
 

@@ -38,7 +38,7 @@ struct TUSK_EXPORT StagePlan {
   JobMode mode = JobMode::kDisk;
   int partitions = 0;
   LineageId last;                // the node whose partitions the tasks compute
-  std::vector<StageNode> nodes;  // `last` and all it reaches over narrow dependencies
+  std::vector<StageNode> nodes;  // `last` and all it reaches narrowly, by falling id
   RemoteOp sink;                 // takes the partition of `last`
   // Of a map stage: what the sink writes.
   bool shuffle_map = false;

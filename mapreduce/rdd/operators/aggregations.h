@@ -22,11 +22,11 @@ struct FoldingRule {
   const std::string& where() const { return add.where; }
   void Add(A& sum, const auto& value) const { FoldInto(add, sum, value); }
   void Merge(A& sum, const A& other) const {
-    const auto merge = [this](A& a, const A& b) -> decltype(auto) {
-      return std::apply(
-          [&](const S&... bound) -> decltype(auto) { return MergeF{}(bound..., a, b); }, add.bound);
-    };
-    FoldInto(merge, sum, other);
+    std::apply(
+        [&](const S&... bound) {
+          FoldInto(Function<MergeF, const S&...>{{bound...}, {}}, sum, other);
+        },
+        add.bound);
   }
 
   Function<AddF, S...> add;
@@ -172,19 +172,25 @@ auto FoldByKey(const Rdd<std::pair<K, V>>& pairs, const Owned<V>& zero, F f,
   return tusk::FoldByKey(pairs, Bound<>{}, zero, f, to, where);
 }
 
+// Only the < of integers and strings is sure to tell all different keys apart.
+template <class K>
+using CountsOf =
+    std::map<K, int64_t,
+             std::conditional_t<std::is_integral_v<K> || std::is_same_v<K, std::string>,
+                                std::less<K>, rdd::ByKeyBytes>>;
+
 template <class K, class V>
-StatusOr<std::map<Owned<K>, int64_t>> CountByKey(const Rdd<std::pair<K, V>>& pairs,
-                                                 Where where = Where::current()) {
+StatusOr<CountsOf<Owned<K>>> CountByKey(const Rdd<std::pair<K, V>>& pairs,
+                                        Where where = Where::current()) {
   const auto count = [](int64_t& sum, const V&) { ++sum; };
   ASSIGN_OR_RETURN(
       const auto counts,
       tusk::AggregateByKey(pairs, int64_t{0}, count, std::plus<>(), {}, where).Collect(where));
-  return std::map<Owned<K>, int64_t>(counts.begin(), counts.end());
+  return CountsOf<Owned<K>>(counts.begin(), counts.end());
 }
 
 template <class T>
-StatusOr<std::map<Owned<T>, int64_t>> CountByValue(const Rdd<T>& records,
-                                                   Where where = Where::current()) {
+StatusOr<CountsOf<Owned<T>>> CountByValue(const Rdd<T>& records, Where where = Where::current()) {
   return tusk::CountByKey(
       records.Map([](const T& record) { return std::pair(record, true); }, where), where);
 }

@@ -3,7 +3,9 @@
 #include <cstdio>
 
 #include "mapreduce/engine/plan/code_registry.h"
+#include "mapreduce/formats/damaged_text.h"
 #include "mapreduce/formats/sequence_file.h"
+#include "mapreduce/formats/text_encoding.h"
 #include "mapreduce/rdd/encoded_op.h"
 
 namespace tusk {
@@ -138,6 +140,21 @@ struct WholeFilesOp final : TaskOperator {
       }
     }
     file.Count(*task_);
+    return ToUtf8(split.path, text);
+  }
+
+  // The rules are those for lines: a mark decides, and else the option.
+  Status ToUtf8(const std::string& path, std::string* text) {
+    std::string encoding =
+        mapreduce::NormalEncodingName(task_->Option(mapreduce::kInputEncoding).value_or(""));
+    if (encoding == "BYTES") return Status::Ok();
+    const mapreduce::TextMark mark = mapreduce::FindTextMark(*text);
+    if (mark.bytes > 0) encoding = mark.encoding;
+    text->erase(0, mark.bytes);
+    if (encoding == "UTF-8") return Status::Ok();
+    ASSIGN_OR_RETURN(const auto decoder, mapreduce::TextDecoder::Create(encoding));
+    if (!decoder->Decode(std::exchange(*text, {}), text))
+      mapreduce::NoteDamagedText(*task_, encoding, path);
     return Status::Ok();
   }
 

@@ -105,8 +105,8 @@ Status SaveAsObjectFile(const Rdd<T>& records, const std::string& directory,
 // Saves the records as object files now, and gives a collection that reads them: it has the same
 // partitions and partitioner, and no lineage. The folder stays until somebody deletes it.
 template <class T>
-Rdd<Owned<T>> Checkpoint(const Rdd<T>& records, const std::string& directory,
-                         Where where = Where::current()) {
+[[nodiscard("only the result has lost its lineage")]] Rdd<Owned<T>> Checkpoint(
+    const Rdd<T>& records, const std::string& directory, Where where = Where::current()) {
   return Rdd<Owned<T>>(rdd::AddCheckpoint(rdd::AsValues(records), directory,
                                           rdd::ObjectsOf(typeid(Owned<T>)),
                                           rdd::SpecOf<rdd::ValueDecoder<T>>(), where));

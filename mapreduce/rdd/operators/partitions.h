@@ -37,6 +37,13 @@ template <class T>
 Rdd<T> Union(const Rdd<T>& a, const Rdd<T>& b, Where where = Where::current()) {
   return Rdd<T>(rdd::AddUnion({a.node(), b.node()}, where));
 }
+// One side has views where the other has strings.
+template <class A, class B>
+  requires(!std::is_same_v<A, B> && std::is_same_v<Owned<A>, Owned<B>>)
+Rdd<Owned<A>> Union(const Rdd<A>& a, const Rdd<B>& b, Where where = Where::current()) {
+  const auto own = [](const auto& record) { return Owned<A>(record); };
+  return tusk::Union(a.Map(own, where), b.Map(own, where), where);
+}
 
 // Joins neighbouring partitions until there are at most `partitions`. Records keep their order.
 template <class T>

@@ -28,7 +28,9 @@ template <Layout kLayout, class F, class T, class... S>
 EncodedInput InOrderOf(const Rdd<T>& records, const Where& where,
                        const std::tuple<S...>& bound = {}) {
   TUSK_CHECK_FUNCTION(F, "SortBy");
-  if constexpr (CaptureFree<F>) {
+  constexpr bool fits = std::is_invocable_v<F, const S&..., const T&>;
+  static_assert(fits, "Sorting takes no comparison, but a function that returns a record's key");
+  if constexpr (CaptureFree<F> && fits) {
     constexpr bool ordered = HasOrder<ResultOf<F, const T&, S...>>();
     static_assert(ordered,
                   "This key type has no order. Sort by numbers, strings, or tuples, "
