@@ -4,7 +4,9 @@
 
 #include <cerrno>
 #include <charconv>
+#include <cmath>
 
+#include "common/config/old_job_names.h"
 #include "mapreduce/api/cache_files.h"
 #include "mapreduce/api/job_lineage.h"
 
@@ -28,13 +30,41 @@ constexpr size_t kSampleSplitsPerReducer = 2;
 constexpr size_t kFewestSampleSplits = 10;
 
 // The engine reads these when the program starts.
-constexpr std::string_view kKeysOfProgram[] = {
-    "mapreduce.task.timeout", "mapreduce.map.maxattempts", "mapreduce.reduce.maxattempts",
-    "mapreduce.map.speculative", "mapreduce.reduce.speculative"};
+constexpr std::string_view kKeysOfProgram[] = {"mapreduce.task.timeout",
+                                               "mapreduce.map.maxattempts",
+                                               "mapreduce.reduce.maxattempts",
+                                               "mapreduce.map.speculative",
+                                               "mapreduce.reduce.speculative",
+                                               "dfs.replication",
+                                               "dfs.blocksize"};
+
+// Returns the tasks that read `count` evenly spaced bytes of the input, so no large split is missed.
+// For each, `weights` gets for how many of its size it stands.
+std::vector<mapreduce::MapTask> ChooseByBytes(const std::vector<mapreduce::MapTask>& tasks,
+                                              size_t count, Writer* weights) {
+  const auto bytes = [](const auto& task) {
+    return std::max(1.0, static_cast<double>(task.split.length));
+  };
+  double total = 0;
+  for (const auto& task : tasks) total += bytes(task);
+  const double step = count == tasks.size() ? 1 : total / static_cast<double>(count);
+  std::vector<mapreduce::MapTask> chosen;
+  double since_last = step / 2;
+  for (const auto& task : tasks) {
+    since_last += bytes(task);
+    if (since_last < step) continue;
+    since_last = std::fmod(since_last, step);
+    chosen.push_back(task);
+    weights->Raw(std::max(1.0, step / bytes(task)));
+  }
+  return chosen;
+}
 
 }  // namespace
 
 void Job::Set(std::string key, std::string value) {
+  // The old name stays too, for a program that asks for it.
+  if (const auto current = CurrentJobKeyName(key); current != key) Set(std::string(current), value);
   if (std::ranges::count(kKeysOfProgram, key) > 0 && engine_->Option(key) != value) {
     engine_->Print("warning: " + key +
                    " holds for a whole program, so Job::Set cannot change it: " +
@@ -100,11 +130,11 @@ Status Job::SampleRanges(const std::vector<mapreduce::MapTask>& tasks, size_t ra
   RETURN_IF_ERROR(engine_->OutputIsDone({output_}).status());
   const size_t splits =
       std::min(tasks.size(), std::max(kFewestSampleSplits, kSampleSplitsPerReducer * ranges));
-  std::vector<mapreduce::MapTask> chosen;
-  for (size_t i = 0; i < splits; ++i)
-    chosen.push_back(tasks[(2 * i + 1) * tasks.size() / (2 * splits)]);
+  Writer weights;
+  std::vector<mapreduce::MapTask> chosen = ChooseByBytes(tasks, splits, &weights);
+  options->Set(option::kSplitWeights, weights.Take());
   const size_t keys = std::min(kMostSampleKeys, kSampleKeysPerReducer * ranges);
-  options->Set(option::kKeysPerSplit, std::to_string(keys / splits));
+  options->Set(option::kKeysPerSplit, std::to_string(keys / chosen.size()));
   options->Set(option::kRanges, std::to_string(ranges));
   mapreduce::JobLineage lineage(engine_.get(), name_ + " (sample)", *options);
   RETURN_IF_ERROR(lineage.AddMaps(std::move(chosen)));

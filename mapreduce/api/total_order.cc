@@ -58,7 +58,11 @@ void ForgetRecords(Counters& counters) {
 KeySample::KeySample(TaskContext* task, const JobOptions& options)
     : task_(task),
       size_(std::stoul(options.Get(total_order_option::kKeysPerSplit).value())),
-      random_(static_cast<uint64_t>(task->attempt().partition)) {}
+      random_(static_cast<uint64_t>(task->attempt().partition)) {
+  const std::string weights = options.Get(total_order_option::kSplitWeights).value();
+  Reader(std::string_view(weights).substr(task->attempt().partition * sizeof(weight_)))
+      .Raw(&weight_);
+}
 
 std::string* KeySample::Place() {
   if (++seen_ <= size_) return &keys_.emplace_back();
@@ -70,7 +74,7 @@ Status KeySample::Finish(const KeyOrder* order) {
   ASSIGN_OR_RETURN(const auto sink, task_->OpenShuffleSink({.order = order}));
   EncodedValue<double> encoded;
   for (const std::string& key : keys_) {
-    const double records = static_cast<double>(seen_) / static_cast<double>(keys_.size());
+    const double records = weight_ * static_cast<double>(seen_) / static_cast<double>(keys_.size());
     RETURN_IF_ERROR(sink->Add(0, key, encoded.Of(records)));
   }
   ASSIGN_OR_RETURN(MapOutput output, sink->Finish());

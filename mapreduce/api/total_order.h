@@ -44,6 +44,7 @@ namespace total_order_option {
 inline constexpr const char* kKeysPerSplit = "tusk.job.sample.keys";
 inline constexpr const char* kRanges = "tusk.job.sample.ranges";
 inline constexpr const char* kRangeEnds = "tusk.job.sample.range-ends";
+inline constexpr const char* kSplitWeights = "tusk.job.sample.weights";  // One double each.
 }  // namespace total_order_option
 
 // A reservoir sample of one task's keys. Every attempt draws the same one.
@@ -60,6 +61,7 @@ class TUSK_EXPORT KeySample {
   const size_t size_;
   Random random_;
   uint64_t seen_ = 0;
+  double weight_ = 1;  // This split stands for so many.
   std::vector<std::string> keys_;
 };
 

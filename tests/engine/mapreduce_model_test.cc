@@ -104,6 +104,23 @@ TEST_P(TroubledJobs, ATotalOrderHasEvenRangesAndKeepsGroupsWhole) {
   }
 }
 
+TEST_P(TroubledJobs, ATotalOrderSamplesOneLargeFileAmongManySmallOnes) {
+  std::filesystem::create_directory(Path("mixed"));
+  WriteLines("mixed/large", ReadLines("in"));
+  for (int i = 0; i < 300; ++i) WriteLines("mixed/small" + std::to_string(i), {"z\t1"});
+  ASSERT_OK(NewJob<TotalSort>("mixed").Run());
+  for (const std::string part : {"0", "1", "2", "3"}) {
+    EXPECT_LT(ReadLines("out/part-r-0000" + part).size(), kRecords / 2);
+  }
+}
+
+TEST_P(TroubledJobs, AKeyOfHadoop1CountsUnderItsNewName) {
+  Job job = NewJob<TotalSort>();
+  job.Set("mapred.output.compress", "true");
+  ASSERT_OK(job.Run());
+  EXPECT_EQ(Files("out/part-*.deflate").size(), 4u);
+}
+
 TEST_P(TroubledJobs, ATotalOrderTakesEqualKeysAndNoKeys) {
   const Lines equal(kRecords, "everywhere\t123456789");
   WriteLines("in", equal);
