@@ -91,8 +91,8 @@ Status Unpack(const std::string& path, const LocalResource& resource) {
   const Status unpacked = by_pattern ? UnjarAndKeep(archive, path, resource.pattern)
                           : zip      ? Unzip(archive, path)
                                      : Untar(archive, path);
-  if (!unpacked.ok()) return unpacked.WithContext("unpacking " + BaseName(path));
   OpenToOwner(path);
+  if (!unpacked.ok()) return unpacked.WithContext("unpacking " + BaseName(path));
   fs::remove(archive, error);
   return Status::Ok();
 }

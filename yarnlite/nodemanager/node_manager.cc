@@ -161,7 +161,7 @@ Status NodeManager::Start(const ApplicationAttemptId& caller, const Token& conta
   if (services.job_token) shuffle_->Register(application, services.job_token->password, dirs);
   LOG_INFO("container accepted id={} user={} resource={}", claims.id.ToString(), claims.user,
            claims.resource.ToString());
-  preparers_->Post([this, container = claims.id] { Prepare(container); });
+  preparers_.Post(application, [this, container = claims.id] { Prepare(container); });
   return Status::Ok();
 }
 

@@ -31,6 +31,7 @@
 #include "yarnlite/nodemanager/job_user.h"
 #include "yarnlite/nodemanager/local_file_service.h"
 #include "yarnlite/nodemanager/localizer.h"
+#include "yarnlite/nodemanager/preparer_share.h"
 #include "yarnlite/nodemanager/shuffle_handler.h"
 #include "yarnlite/wire/tokens.h"
 
@@ -138,7 +139,7 @@ class NodeManager {
   const int64_t incarnation_;
   const Clock* const clock_;
   Executor* const executor_;
-  Executor* const preparers_;
+  PreparerShare preparers_;
   Localizer* const localizer_;
   LocalFileService* const files_;
   ShuffleHandler* const shuffle_;

@@ -8,6 +8,8 @@
 #include <csignal>
 #include <filesystem>
 
+#include "common/concurrent/notification.h"
+#include "common/concurrent/thread_pool.h"
 #include "common/testing/eventually.h"
 #include "common/testing/fake_clock.h"
 #include "common/testing/manual_executor.h"
@@ -122,6 +124,22 @@ class NodeManagerTest : public testing::Test {
   TokenSecrets container_secrets_;
   TokenSecrets nm_secrets_;
 };
+
+TEST(PreparerShareTest, AnApplicationWhoseFilesHangLeavesThreadsToOthers) {
+  ThreadPool threads("prepare", PreparerShare::kThreadsPerApplication + 1);
+  PreparerShare share(&threads);
+  Notification other_has_run;
+  std::atomic<int> done = 0;
+  for (int i = 0; i < 20; ++i) {
+    share.Post({1, 1}, [&] {
+      other_has_run.Wait();
+      ++done;
+    });
+  }
+  share.Post({1, 2}, [&] { other_has_run.Notify(); });
+  EXPECT_TRUE(Eventually(seconds(20), [&] { return done == 20; }));
+  threads.Stop();
+}
 
 TEST_F(NodeManagerTest, RunsACommandAndTellsItsEnd) {
   ASSERT_OK(Start(Claims(2), "echo $CONTAINER_ID; echo oops >&2; exit 3"));

@@ -140,7 +140,8 @@ std::string Hash(std::string_view secret, std::string_view text) {
 }  // namespace
 
 void ShuffleHandler::AddTo(HttpServer* server) {
-  server->Route("GET", "/mapOutput", [this](HttpRequest& request) { return Serve(request); });
+  // Java reducers may stall in the middle of an answer. They shall not hold the other jobs' threads.
+  server->RouteRelay("GET", "/mapOutput", [this](HttpRequest& request) { return Serve(request); });
 }
 
 void ShuffleHandler::Register(const ApplicationId& application, const std::string& secret,

@@ -124,6 +124,7 @@ StatusOr<std::vector<Entry>> Archive::Entries() const {
   uint64_t count = Number(tail, end + 10, 2);
   uint64_t bytes = Number(tail, end + 12, 4);
   uint64_t at = Number(tail, end + 16, 4);
+  uint64_t prefix = 0;  // A start script may stand before the archive, which does not count it.
   // Before it, in archives above 4 GB or 65,535 files, the place of a larger record.
   if (end >= 20 && tail.compare(end - 20, 4, "PK\6\7", 4) == 0) {
     ASSIGN_OR_RETURN(const std::string large, Read(Number(tail, end - 12, 8), 56));
@@ -131,9 +132,11 @@ StatusOr<std::vector<Entry>> Archive::Entries() const {
     count = Number(large, 32, 8);
     bytes = Number(large, 40, 8);
     at = Number(large, 48, 8);
+  } else if (const uint64_t list_end = size_ - tail_bytes + end; list_end > at + bytes) {
+    prefix = list_end - at - bytes;
   }
   if (bytes > kMaxDirectoryBytes) return ResourceExhaustedError("a zip archive of too many files");
-  ASSIGN_OR_RETURN(const std::string list, Read(at, bytes));
+  ASSIGN_OR_RETURN(const std::string list, Read(prefix + at, bytes));
   std::vector<Entry> entries;
   std::string_view rest = list;
   for (uint64_t i = 0; i < count; ++i) {
@@ -156,6 +159,7 @@ StatusOr<std::vector<Entry>> Archive::Entries() const {
     if (Number(rest, 5, 1) == kUnix) entry.mode = static_cast<mode_t>(Number(rest, 40, 2));
     entry.name = rest.substr(kFixed, name_bytes);
     TakeLargeNumbers(rest.substr(kFixed + name_bytes, extra_bytes), &entry);
+    entry.header += prefix;
     entries.push_back(std::move(entry));
     rest.remove_prefix(kFixed + name_bytes + extra_bytes + comment_bytes);
   }
@@ -273,6 +277,18 @@ Status ExtractFile(const Archive& archive, const Entry& entry, const std::string
   return Status::Ok();
 }
 
+// A small archive may hold more than the disk, which all jobs of the node need.
+Status CheckRoom(const std::vector<Entry>& entries, const std::string& directory) {
+  std::error_code unknown;  // Then the room is the largest number.
+  uint64_t room = fs::space(directory, unknown).available;
+  for (const Entry& entry : entries) {
+    if (entry.size > room)
+      return ResourceExhaustedError("its files would not fit on the disk of " + directory);
+    room -= entry.size;
+  }
+  return Status::Ok();
+}
+
 struct Link {
   std::string path;
   std::string target;
@@ -306,6 +322,7 @@ Status Unzip(const std::string& archive_path, const std::string& directory,
   }
   const Archive archive(file.Release(), static_cast<uint64_t>(info.st_size));
   ASSIGN_OR_RETURN(const std::vector<Entry> entries, archive.Entries());
+  RETURN_IF_ERROR(CheckRoom(entries, directory));
   std::vector<Link> links;
   for (const Entry& entry : entries) {
     if (wanted && !wanted(entry.name)) continue;

@@ -67,6 +67,20 @@ z.writestr('up/outside', 'x')
   EXPECT_FALSE(std::filesystem::exists(dir_.File("outside")));
 }
 
+TEST_F(ZipArchiveTest, AStartScriptMayStandBeforeTheArchive) {
+  Make("z.writestr('word', 'tusk')");
+  std::ostringstream bytes;
+  bytes << "#!/bin/sh\n" << std::ifstream(dir_.File("a.zip")).rdbuf();
+  std::ofstream(dir_.File("a.zip")) << bytes.str();
+  ASSERT_OK(Unpack());
+  EXPECT_EQ(Content("word"), "tusk");
+}
+
+TEST_F(ZipArchiveTest, WhatWouldFillTheDiskIsNotBegun) {
+  Make("z.writestr('huge', 'x'); z.filelist[0].file_size = 1 << 62");
+  EXPECT_THAT(Unpack(), MessageContains("would not fit"));
+}
+
 TEST_F(ZipArchiveTest, ADamagedArchiveIsRefused) {
   Make("z.writestr('words.txt', 'word ' * 1000)");
   std::ostringstream bytes;
