@@ -8,6 +8,7 @@
 #include "common/base/clock.h"
 #include "common/base/log.h"
 #include "common/base/random.h"
+#include "common/config/engine_keys.h"
 #include "common/config/mapred_keys.h"
 #include "mapreduce/client/container_launch.h"
 #include "mapreduce/client/program_check.h"
@@ -34,6 +35,15 @@ RpcClientOptions RpcOptions() {
 
 bool HasDriver(const ApplicationReport& report) {
   return report.state == ApplicationState::kRunning && report.rpc_port > 0 && report.host != "N/A";
+}
+
+// The driver works in a folder that goes with it, so a page saved there would be lost.
+Configuration ForTheDriver(Configuration configuration) {
+  if (const auto page = configuration.Get(keys::kJobPageFile); page.ok() && !page->empty()) {
+    std::error_code no_folder;
+    configuration.Set(keys::kJobPageFile.name, std::filesystem::current_path(no_folder) / *page);
+  }
+  return configuration;
 }
 
 }  // namespace
@@ -132,8 +142,9 @@ Status JobClient::StageAndSubmit(const JobSubmission& submission, const yarnlite
   ProgramLaunch& launch = *to_launch;
   ASSIGN_OR_RETURN(launch.resources[launch.program], staging_.PutProgram(submission.program));
   ASSIGN_OR_RETURN(launch.resources[kLibraryFolder], staging_.PutLibrary(library));
-  ASSIGN_OR_RETURN(launch.resources[kJobConfiguration],
-                   staging_.PutBytes(directory, kJobConfiguration, configuration.ToXml()));
+  ASSIGN_OR_RETURN(
+      launch.resources[kJobConfiguration],
+      staging_.PutBytes(directory, kJobConfiguration, ForTheDriver(configuration).ToXml()));
   for (const auto& [name, path] : submission.files) {
     ASSIGN_OR_RETURN(launch.resources[name], staging_.PutFile(directory, name, path));
   }

@@ -1,5 +1,8 @@
 #include "mapreduce/history/job_findings.h"
 
+#include <map>
+#include <optional>
+
 #include "mapreduce/history/quantity.h"
 
 namespace tusk::mapreduce {
@@ -8,9 +11,12 @@ namespace {
 // Names the stage's longest attempt if it is far above the others, and else gives their mean.
 std::string AboutItsTasks(const JobView& job, const StageView& stage) {
   const AttemptDetail* longest = nullptr;
+  std::map<int, int64_t> longest_of_partition;
   for (const AttemptDetail& attempt : job.attempts) {
-    if (attempt.stage != stage.status->id || attempt.state > AttemptState::kSucceeded) continue;
+    if (attempt.stage != stage.status->id) continue;
     if (longest == nullptr || attempt.run_ms > longest->run_ms) longest = &attempt;
+    int64_t& run_ms = longest_of_partition[attempt.partition];
+    run_ms = std::max(run_ms, attempt.run_ms);
   }
   const int succeeded = stage.detail.succeeded;
   if (longest == nullptr || succeeded < 1) return "";
@@ -20,35 +26,93 @@ std::string AboutItsTasks(const JobView& job, const StageView& stage) {
   const bool ended = longest->state == AttemptState::kSucceeded;
   const double others =
       ended && succeeded > 1 ? std::max(0.0, busy - took) / (succeeded - 1) : busy / succeeded;
-  if (took < 2 * others || took < stage.seconds / 3) {
+  const auto about_as_long = std::ranges::count_if(longest_of_partition, [&](const auto& one) {
+    return SecondsBetween(0, one.second) > took * 2 / 3;
+  });
+  if (took < 2 * others || took < stage.seconds / 3 || about_as_long > 1) {
     return "; its tasks took " + SecondsText(busy / succeeded) + " on average";
   }
   return "; partition " + std::to_string(longest->partition) + " alone " +
-         (ended ? "took " : "has taken ") + SecondsText(took) + " on " + longest->host +
-         ", the others " + SecondsText(others) + " on average";
+         (longest->state == AttemptState::kRunning ? "has taken " : "took ") + SecondsText(took) +
+         " on " + longest->host + ", the others " + SecondsText(others) + " on average";
 }
 
-bool Mentions(const StageView* stage, const char* word) {
-  return stage != nullptr && stage->detail.operators.find(word) != std::string::npos;
+// Whether the stage has an operator of exactly this name.
+bool Has(const StageView* stage, const std::string& name) {
+  return stage != nullptr &&
+         (", " + stage->detail.operators).find(", " + name + " at ") != std::string::npos;
+}
+
+// Returns how long a stage has waited for its first slot, as far as that is known.
+double Waited(const JobView& job, const StageView& stage) {
+  std::optional<int64_t> first;
+  for (const AttemptDetail& attempt : job.attempts) {
+    if (attempt.stage == stage.status->id)
+      first = std::min(attempt.start_ms, first.value_or(INT64_MAX));
+  }
+  if (!first.has_value() || job.detail.attempts_left_out > 0) return 0;
+  return SecondsBetween(stage.status->start_ms, *first);
+}
+
+// Returns how long no stage has run, between the first one and the last.
+double SecondsBetweenStages(const JobView& job) {
+  std::multimap<double, double> spans;
+  for (const StageView& stage : job.stages) {
+    if (stage.status->start_ms != 0)
+      spans.emplace(SecondsBetween(job.status.start_ms, stage.status->start_ms), stage.seconds);
+  }
+  double idle = 0;
+  double end = spans.empty() ? 0 : spans.begin()->first;
+  for (const auto& [begin, seconds] : spans) {
+    idle += std::max(0.0, begin - end);
+    end = std::max(end, begin + seconds);
+  }
+  return idle;
+}
+
+std::string CureInPython(const StageView* reader) {
+  if (Has(reader, "groupByKey") || Has(reader, "groupBy")) {
+    return "Use reduceByKey or aggregateByKey, which combine a key's values before the shuffle.";
+  }
+  return "Salt the key: add a random number to it, and in a join repeat the other side's record "
+         "for each number. Or broadcast the small side of a join, and look keys up in map().";
+}
+
+std::string CureForRdds(const StageView* reader) {
+  const std::string broadcast =
+      "If the other side is small, Broadcast it and look keys up in a Map.";
+  for (const char* name : {"LeftOuterJoin", "RightOuterJoin", "FullOuterJoin", "CoGroup"}) {
+    if (Has(reader, name)) return broadcast + " Else Filter the key out and treat it apart.";
+  }
+  if (Has(reader, "Join"))
+    return "Use SaltedJoin, which spreads a hot key over several tasks. " + broadcast;
+  if (Has(reader, "GroupByKey")) {
+    return "Use ReduceByKey or AggregateByKey, which combine a key's values before the shuffle.";
+  }
+  if (Has(reader, "ReduceByKey"))
+    return "Use SaltedReduceByKey, which spreads a hot key over several tasks.";
+  return "Add a second part to the key, such as another field of the record.";
 }
 
 }  // namespace
 
 std::string SlowestThing(const JobView& job) {
-  const auto stage = std::ranges::max_element(job.stages, {}, &StageView::seconds);
+  const auto worked = [&](const StageView& stage) { return stage.seconds - Waited(job, stage); };
+  const auto stage = std::ranges::max_element(job.stages, {}, worked);
   if (stage == job.stages.end() || stage->status->start_ms == 0) return "";
-  const std::string of_all = " of " + SecondsText(job.seconds);
-  // The first stage's time includes the wait for runners, which is not its tasks' fault.
-  const auto first = std::ranges::min_element(job.attempts, {}, &AttemptDetail::start_ms);
-  if (first != job.attempts.end() && job.detail.attempts_left_out == 0) {
-    const double waited = SecondsBetween(stage->status->start_ms, first->start_ms);
-    if (waited > stage->seconds / 2) {
-      return "The slowest part is the wait for the first runner, with " + SecondsText(waited) +
-             of_all + ".";
-    }
-  }
-  return "The slowest part is " + stage->Title() + ", with " + SecondsText(stage->seconds) +
-         of_all + AboutItsTasks(job, *stage) + ".";
+  const bool all_stages = job.stages.front().number() <= 1;
+  const auto sentence = [&](const std::string& part, double seconds, const std::string& more) {
+    return (all_stages ? "The"
+                       : "Since stage " + std::to_string(job.stages.front().number()) + " the") +
+           " slowest part is " + part + ", with " + SecondsText(seconds) + " of " +
+           SecondsText(job.seconds) + more + ".";
+  };
+  const double waited = all_stages ? Waited(job, job.stages.front()) : 0;
+  const double idle = SecondsBetweenStages(job);
+  if (idle > std::max(waited, worked(*stage)))
+    return sentence("the program's own time between its stages", idle, "");
+  if (waited > worked(*stage)) return sentence("the wait for the first runner", waited, "");
+  return sentence(stage->Title(), worked(*stage), AboutItsTasks(job, *stage));
 }
 
 std::string TimeLeftText(const ProgramStatus& status) {
@@ -69,30 +133,22 @@ std::string SkewCure(const JobView& job, const StageView& stage) {
   const StageView* const reader = job.ReaderOf(stage);
   const bool map_reduce = reader != nullptr && reader->status->name.starts_with("Reduce ");
   if (!stage.detail.key_to_blame) {
-    const std::string cure =
-        "No single key was found to fill it. Use more partitions, ranges from a sample, or a "
-        "partitioner of your own";
-    return cure + (job.detail.python ? " (partitionBy)." : map_reduce ? "." : " (PartitionBy).");
+    return std::string(
+               "No key was found with enough records to fill it. If it holds many keys, use ranges "
+               "from a sample or a partitioner of your own") +
+           (job.detail.python ? " (partitionBy)"
+            : map_reduce      ? ""
+                              : " (PartitionBy)") +
+           ". If it holds a few huge records, or one group of a secondary sort, split those.";
   }
   const std::string why = "All records of a key go to one task, so more partitions will not help. ";
-  if (job.detail.python) {
-    return why +
-           "Salt the key: add a random number to it, and in a join repeat the other side's record "
-           "for each number. Or broadcast the small side of a join, and look keys up in map().";
-  }
+  if (job.detail.python) return why + CureInPython(reader);
   if (map_reduce) {
     return why +
            "Give the job a combiner. Or salt the key: add a random number to it, and merge the "
            "partial results in a second job.";
   }
-  if (Mentions(reader, "Join") || Mentions(reader, "CoGroup")) {
-    return why +
-           "Use SaltedJoin, which spreads a hot key over several tasks. If the other side is "
-           "small, Broadcast it and look keys up in a Map.";
-  }
-  return why +
-         "Use SaltedReduceByKey, which spreads a hot key over several tasks, or give the key a "
-         "partition of its own with PartitionBy.";
+  return why + CureForRdds(reader);
 }
 
 }  // namespace tusk::mapreduce

@@ -13,8 +13,9 @@ namespace {
 constexpr int64_t kMaxRequestBytes = int64_t{1} << 38;
 constexpr int64_t kMaxFileBytes = 1000 << 20;
 
-void AddStage(StageId id, const std::string& name, std::initializer_list<int> counts, Fields* out) {
-  out->insert(out->end(), {std::to_string(id.value()), name});
+void AddStage(StageId id, const std::string& name, const std::string& skew,
+              std::initializer_list<int> counts, Fields* out) {
+  out->insert(out->end(), {std::to_string(id.value()), name, skew});
   for (const int count : counts) out->push_back(std::to_string(count));
 }
 
@@ -171,9 +172,9 @@ Status ContextService::StartJob(const std::string& call, Message& message) {
   if (jobs_.contains(call)) return InvalidArgumentError("call " + call + " is under way");
   Job* const job = &jobs_[call];
   request.watch = [this, call, job](const std::vector<StageStatus>& stages) {
-    Fields fields;
+    Fields fields{std::to_string(engine_->millis_left())};
     for (const StageStatus& stage : stages) {
-      AddStage(stage.id, stage.name,
+      AddStage(stage.id, stage.name, stage.skew,
                {stage.tasks, stage.running, stage.done, stage.failed_attempts}, &fields);
     }
     Tell(call, "stages", std::move(fields));
@@ -192,9 +193,10 @@ Status ContextService::StartJob(const std::string& call, Message& message) {
 
 StatusOr<Fields> ContextService::RunJob(const std::string& call, const JobRequest& request) {
   ASSIGN_OR_RETURN(JobResult result, engine_->Run(request));
-  Fields stages;
+  Fields stages{"-1"};
   for (const StageReport& stage : result.stages) {
-    AddStage(stage.id, stage.name, {stage.tasks, 0, stage.tasks, stage.failed_attempts}, &stages);
+    AddStage(stage.id, stage.name, stage.skew, {stage.tasks, 0, stage.tasks, stage.failed_attempts},
+             &stages);
   }
   Tell(call, "stages", std::move(stages));
   Fields figures{DamagedTextWarning(result.counters)};

@@ -75,9 +75,10 @@ class PythonOperator final : public Operator {
     RETURN_IF_ERROR(task_->Check());
     const TimePoint now = Clock::Real()->Now();
     if (timeout_ > Duration(0) && now - answered_ > timeout_) {
-      return AbortedError("Timed out after " + std::to_string(ToMillis(timeout_) / 1000) +
-                          " secs in which the Python worker has neither taken nor given records "
-                          "(mapreduce.task.timeout)");
+      return AbortedError(
+          "Timed out after " + std::to_string(ToMillis(timeout_) / 1000) +
+          " secs in which the Python worker has neither taken nor given a batch of records "
+          "(mapreduce.task.timeout)");
     }
     if (now - measured_ < kMeasureEvery) return Status::Ok();
     measured_ = now;

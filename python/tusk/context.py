@@ -112,7 +112,9 @@ class SparkContext(Sources):
         self._conf.set("spark.app.id", self.applicationId).set("tusk.job.mode", mode)
         self.defaultParallelism = checked_partitions(int(self._conf.get("spark.default.parallelism", slots)))
         watched = os.isatty(2) or "ipykernel" in sys.modules
-        self._jobs = Jobs(mode, settings.is_true(self._conf, "spark.ui.showConsoleProgress", watched))
+        self._jobs = Jobs(
+            mode, settings.is_true(self._conf, "spark.ui.showConsoleProgress", watched), self.uiWebUrl or ""
+        )
         self.setLogLevel(self._conf.get("spark.log.level", "WARN"))
         SparkFiles._root = self._driver.files_root
         self._added = AddedFiles(self._link, self._driver.files_root, self._on_cluster)

@@ -57,7 +57,7 @@ eventually 30 says "$url" SUCCEEDED
 expect_diagnosis "$(browse "$url")" SUCCEEDED
 
 # In disk mode, and with so many partitions that they share tasks.
-said=$(tusk job run -D tusk.job.page.file="$scratch/saved.html" "$join" 2000 "$scratch/go" 2>&1)
+said=$(cd "$scratch" && tusk job run -D tusk.job.page.file=saved.html "$join" 2000 "$scratch/go" 2>&1)
 expect_contains "$said" "joined 500000"
 expect_diagnosis "$(cat "$scratch/saved.html")" "disk mode"
 expect_contains "$(cat "$scratch/saved.html")" PARTITIONS_THAT_SHARED_A_TASK
@@ -69,3 +69,9 @@ expect_contains "$(style_of "$url")" "font:"
 for other in "$history" "${url%proxy/*}" "http://$(conf_value dfs.namenode.http-address)/"; do
   expect_equal "$(style_of "$other")" "$(style_of "$url")" "the style sheet of $other"
 done
+
+# A job's address outlives the ResourceManager, and its report is safe from other users.
+expect_contains "$(tusk dfs -ls -R / | grep '/history/done$')" drwxrwxrwt
+tusk cluster stop --dir "$cluster" >/dev/null
+tusk cluster start --dir "$cluster" >/dev/null
+eventually 60 says "$url" SUCCEEDED

@@ -238,3 +238,27 @@ class Replicas(WithContext):
         records = made.persist(StorageLevel.MEMORY_ONLY_2).collect()
         os.kill(records[0][0], signal.SIGKILL)
         self.assertEqual(made.collect(), records)
+
+
+class CommandLine(WithContext):
+    settings = {"spark.ui.showConsoleProgress": "true"}
+
+    def test_a_hot_key_is_named_and_similar_keys_are_not_taken_for_one(self):
+        def visits(user):
+            return self.sc.range(30_000).map(lambda n: (f"https://example.org/{user(n):05}/profile/index.html", n))
+
+        with contextlib.redirect_stderr(io.StringIO()) as said:
+            visits(lambda n: n).partitionBy(4, len).count()
+            visits(lambda n: 7).partitionBy(4, len).count()
+        self.assertEqual((said.getvalue().count("is skewed"), said.getvalue().count("hot key")), (2, 1))
+        self.assertIn("the hot key is 'https://example.org/00007/profile/index.html'", said.getvalue())
+
+    def test_a_long_job_tells_its_page_and_the_time_left(self):
+        def cancel_once_told():
+            eventually(lambda: " left" in said.getvalue())
+            self.sc.cancelAllJobs()
+
+        with contextlib.redirect_stderr(io.StringIO()) as said, self.assertRaisesRegex(SparkException, "cancelled"):
+            threading.Thread(target=cancel_once_told).start()
+            self.sc.range(1000, numSlices=1000).foreach(lambda _: time.sleep(0.2))
+        self.assertEqual(said.getvalue().count(self.sc.uiWebUrl), 1)

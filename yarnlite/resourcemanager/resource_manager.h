@@ -48,6 +48,7 @@ struct ResourceManagerOptions {
   Duration container_expiry = std::chrono::minutes(10);  // from its grant to its start
   size_t max_completed = 1000;                           // ended applications still shown
   std::string web_address;                               // "host:port", for tracking URLs
+  std::string history_address;                           // The history server has its pages there.
 };
 
 // How commands reach a node. Called without locks, one caller at a time, must not block.

@@ -74,7 +74,9 @@ void ProgressPrinter::Show(const ProgramStatus& status) {
     std::fprintf(stderr, "The url to track the job: %s\n", status.page_url.c_str());
   }
   for (const StageStatus& stage : status.stages) {
-    if (stage.finish_ms == 0 || stage.done + stage.running == 0 || told_[stage.id]) continue;
+    if (stage.start_ms == 0 || stage.finish_ms == 0 || stage.done + stage.running == 0 ||
+        told_[stage.id])
+      continue;
     told_[stage.id] = true;
     Clear();
     std::fprintf(stderr, "stage %d (%s): %d tasks in %.1f s%s\n", stage.id.value(),

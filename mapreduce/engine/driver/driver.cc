@@ -456,7 +456,8 @@ void Driver::HeartbeatLocked(RunnerId id, RunnerState& runner, const RunnerHeart
   runner.status.memory_used_bytes = beat.memory_used_bytes;
   NotePeakLocked(runner, beat.memory_peak_bytes);
   for (const CachedChange& change : beat.cached) dag_.CacheChanged(id, change);
-  for (const auto& task : beat.running) runner.running.SetProgress(task.id.serial, task.fraction);
+  for (const auto& task : beat.running)
+    runner.running.SetProgress(task.id.serial, task.fraction, clock_->Now());
   SendLocked(runner, HeartbeatAnswer{});
 }
 

@@ -81,6 +81,7 @@ class Driver final : public Engine {
   std::shared_ptr<Engine> Hold(LineageId node) override;
   void SetStorage(LineageId node, StorageLevel storage) override EXCLUDES(mu_);
   std::string page_url() const override EXCLUDES(mu_);
+  int64_t millis_left() const override EXCLUDES(mu_);
 
   // A runner was asked for and will come to `host`: tasks with data there wait for it a little.
   void ExpectRunner(const std::string& container, const std::string& host) EXCLUDES(mu_);

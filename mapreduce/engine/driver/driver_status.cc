@@ -24,6 +24,11 @@ std::string Driver::page_url() const {
   return program_.page_url;
 }
 
+int64_t Driver::millis_left() const {
+  MutexLock lock(mu_);
+  return MillisLeftLocked();
+}
+
 void Driver::SetPageUrl(std::string url) {
   MutexLock lock(mu_);
   program_.page_url = std::move(url);

@@ -1,9 +1,14 @@
 #include "mapreduce/engine/driver/running_attempts.h"
 
+#include <algorithm>
+
 namespace tusk::mapreduce {
 
 std::optional<Duration> RunningAttempt::Left(TimePoint now) const {
   if (!(progress >= 0.01 && progress < 1)) return std::nullopt;
+  // One that has stood still for as long as it has worked may hang. Progress is heard once a second.
+  if (now - moved > std::max<Duration>(std::chrono::seconds(2), moved - *begun))
+    return std::nullopt;
   return std::chrono::duration_cast<Duration>((now - *begun) * (1 / progress - 1));
 }
 
@@ -14,8 +19,11 @@ void RunningAttempts::Add(const TaskSpec& spec, bool speculative, TimePoint now)
     attempts_[follower.id.serial] = {follower.id, slot};
 }
 
-void RunningAttempts::SetProgress(int64_t serial, double fraction) {
-  if (const auto it = attempts_.find(serial); it != attempts_.end()) it->second.progress = fraction;
+void RunningAttempts::SetProgress(int64_t serial, double fraction, TimePoint now) {
+  const auto it = attempts_.find(serial);
+  if (it == attempts_.end() || it->second.progress == fraction) return;
+  it->second.progress = fraction;
+  it->second.moved = now;
 }
 
 std::optional<RunningAttempts::Ended> RunningAttempts::End(int64_t serial, TimePoint now) {

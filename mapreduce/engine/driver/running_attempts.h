@@ -20,6 +20,7 @@ struct RunningAttempt {
   bool speculative = false;
   std::optional<TimePoint> begun;  // It is empty while a follower waits.
   double progress = 0;
+  TimePoint moved{};  // The progress has last changed then.
 
   // Estimates the time to its end from its progress. Returns nothing if that says too little.
   std::optional<Duration> Left(TimePoint now) const;
@@ -35,7 +36,7 @@ class RunningAttempts {
   // Adds the task and its followers.
   void Add(const TaskSpec& spec, bool speculative, TimePoint now);
   // Unknown serials are ignored by these two.
-  void SetProgress(int64_t serial, double fraction);
+  void SetProgress(int64_t serial, double fraction, TimePoint now);
   std::optional<Ended> End(int64_t serial, TimePoint now);
 
   bool empty() const { return attempts_.empty(); }

@@ -126,6 +126,17 @@ TEST_F(SlotUseTest, LargePartitionsRunAloneAndTheFirstTellsTheTimeLeft) {
   EXPECT_EQ(driver_->Snapshot().stages[0].skew, "");
 }
 
+TEST_F(SlotUseTest, ATaskThatHangsJustBeforeItsEndPromisesNoTime) {
+  Begin(Even(2, 1 << 20));
+  const RunnerHeartbeat nearly_done{.running = {{a_->queue.at(0), 0.98}}};
+  clock_.Advance(1s);
+  driver_->Receive(a_->id, nearly_done);
+  EXPECT_GE(driver_->millis_left(), 0);
+  clock_.Advance(3s);
+  driver_->Receive(a_->id, nearly_done);
+  EXPECT_LT(driver_->millis_left(), 0);
+}
+
 TEST_F(SlotUseTest, AFreeSlotGetsThePartitionsThatWaitBehindASlowOne) {
   Begin(Even(100, 1));
   Drain(*a_);

@@ -119,6 +119,8 @@ class TUSK_EXPORT Engine {
 
   // Returns where a browser finds this program's page, or nothing if it has none.
   virtual std::string page_url() const { return {}; }
+  // Estimates when the running stages will end; negative if nobody can say.
+  virtual int64_t millis_left() const { return -1; }
 };
 
 }  // namespace tusk::mapreduce

@@ -20,6 +20,18 @@ bool IsApplicationId(std::string_view name) {
          name.find_first_not_of("0123456789_", kPrefix.size()) == std::string_view::npos;
 }
 
+// Makes the folders that are missing. Everybody may add to them, as Java's jobs and other users'
+// history servers do, but nobody may take away what is another's.
+Status MakeSticky(FileSystem& files, const std::string& directory) {
+  ASSIGN_OR_RETURN(const auto there, files.FindStatus(directory));
+  if (there.has_value()) return Status::Ok();
+  if (const size_t slash = directory.rfind('/'); slash != 0 && slash != std::string::npos) {
+    RETURN_IF_ERROR(MakeSticky(files, directory.substr(0, slash)));
+  }
+  RETURN_IF_ERROR(files.Mkdirs(directory));
+  return files.SetPermission(directory, {01777});
+}
+
 }  // namespace
 
 JobHistory::JobHistory(JobHistoryOptions options, std::shared_ptr<FileSystem> file_system,
@@ -28,10 +40,10 @@ JobHistory::JobHistory(JobHistoryOptions options, std::shared_ptr<FileSystem> fi
 
 Status JobHistory::Scan() {
   if (scanning_.test_and_set()) return Status::Ok();
-  Status status = ScanDone();
-  if (status.ok()) status = ScanStaging();
+  const Status done = ScanDone();
+  const Status staging = ScanStaging();
   scanning_.clear();
-  return status;
+  return done.ok() ? staging : done;
 }
 
 Status JobHistory::ScanDone() {
@@ -40,7 +52,8 @@ Status JobHistory::ScanDone() {
     const std::string id = NameOf(entry);
     if (!IsApplicationId(id)) continue;
     if (IsTooOld(entry.status)) {
-      RETURN_IF_ERROR(file_system_->Delete(entry.path, /*recursive=*/false).status());
+      IgnoreError(file_system_->Delete(entry.path, /*recursive=*/false).status(),
+                  "it may be another user's, and the next scan tries again");
       MutexLock lock(mu_);
       jobs_.erase(id);
     } else if (!Knows(id)) {
@@ -52,16 +65,17 @@ Status JobHistory::ScanDone() {
 
 Status JobHistory::ScanStaging() {
   ASSIGN_OR_RETURN(const std::vector<FileEntry> users, List(options_.staging_directory));
+  Status status;
   for (const FileEntry& user : users) {
     const auto applications = List(user.path + "/.staging");
     if (!applications.ok()) continue;
     for (const FileEntry& application : *applications) {
       const std::string id = NameOf(application);
       if (!IsApplicationId(id) || Knows(id) || IsTooOld(application.status)) continue;
-      RETURN_IF_ERROR(Keep(id, application.path + "/report"));
+      if (Status kept = Keep(id, application.path + "/report"); !kept.ok()) status = kept;
     }
   }
-  return Status::Ok();
+  return status;
 }
 
 Status JobHistory::Keep(const std::string& id, const std::string& path) {
@@ -72,7 +86,8 @@ Status JobHistory::Keep(const std::string& id, const std::string& path) {
     LOG_WARN("a report is left out path={}: {}", path, report.status());
     return Status::Ok();
   }
-  const std::string partial = options_.done_directory + "/.partial";
+  RETURN_IF_ERROR(MakeSticky(*file_system_, options_.done_directory));
+  const std::string partial = options_.done_directory + "/.partial-" + file_system_->user();
   RETURN_IF_ERROR(file_system_->WriteFile(
       partial, EncodeReport({.status = report->status, .detail = report->detail}),
       {.overwrite = true, .permission = {0600}}));

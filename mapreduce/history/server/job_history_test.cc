@@ -69,6 +69,15 @@ TEST_F(JobHistoryTest, APageNamesTheSlowestPartitionAndACureInTheProgramsLanguag
   EXPECT_THAT(Page(), HasSubstr("stage 2 (join), with 9.00 s of 10.0 s; partition 2 alone took "
                                 "8.00 s on w1, the others 1.00 s"));
   EXPECT_THAT(Page(), HasSubstr("broadcast the small side"));
+
+  report.detail.python = false;
+  report.detail.stages[1].parents = {StageId(1)};
+  report.detail.stages[1].operators = "LeftOuterJoin at a.cc:1";
+  report.detail.attempts.push_back({StageId(2), 1, "w2", 2000, 7900, AttemptState::kKilled});
+  const auto page = [&] { return RenderJobPage(report.status, report.detail, 0); };
+  EXPECT_THAT(page(), Not(AnyOf(HasSubstr("SaltedJoin"), HasSubstr("alone"))));
+  report.status.stages.push_back({.id = StageId(3), .start_ms = 31'000, .finish_ms = 32'000});
+  EXPECT_THAT(page(), HasSubstr("own time between its stages, with 20.0 s"));
 }
 
 }  // namespace

@@ -20,11 +20,11 @@ from tusk.status import SparkStageInfo
 
 GROUP, TAGS, DESCRIPTION = "spark.jobGroup.id", "spark.job.tags", "spark.job.description"
 QUIET_SECONDS = 0.5  # A shorter job shows no progress.
-BAR_WIDTH = 40
+BAR_WIDTH = 20
 
 
 class Job:
-    def __init__(self, number: int, properties: dict[str, str], show_progress: bool) -> None:
+    def __init__(self, number: int, properties: dict[str, str], jobs: Jobs) -> None:
         self.number = number
         self.name = properties.get(DESCRIPTION) or str(call_site())
         self.group = properties.get(GROUP)
@@ -32,23 +32,39 @@ class Job:
         self.status = "RUNNING"
         self.stages: list[SparkStageInfo] = []
         self.cancelled = ""  # Another thread puts the reason here.
-        self.warning = ""
         self._figures: list[int] = []
         self._began = time.monotonic()
-        self._show_progress = show_progress
+        self._jobs = jobs
         self._line = ""
 
     def hear(self, kind: bytes, fields: list[bytes]) -> None:
         if kind == b"figures":
-            self.warning, self._figures = fields[0].decode(errors="replace"), [int(field) for field in fields[1:]]
+            damage, self._figures = fields[0].decode(errors="replace"), [int(field) for field in fields[1:]]
+            # The engine passes such bytes on, and the workers replace them.
+            self._warn(damage.replace("they were read as they are", "in strings U+FFFD stands in their place"), damage)
             return
-        rows = (fields[at : at + 6] for at in range(0, len(fields), 6))
-        self.stages = [SparkStageInfo(int(row[0]), 0, row[1].decode(), *map(int, row[2:])) for row in rows]
+        millis_left, rows = int(fields[0]), [fields[at : at + 7] for at in range(1, len(fields), 7)]
+        self.stages = [SparkStageInfo(int(row[0]), 0, row[1].decode(), *map(int, row[3:])) for row in rows]
+        for stage, row in zip(self.stages, rows):
+            if row[2]:
+                self._warn(f"the shuffle after {stage.name} is skewed: {row[2].decode()}", once_for=self.name)
         unfinished = [stage for stage in self.stages if stage.numCompletedTasks < stage.numTasks]
         if self.cancelled and unfinished:
             raise SparkException(f"Job {self.number} cancelled {self.cancelled}")
-        if self._show_progress and unfinished and time.monotonic() - self._began > QUIET_SECONDS:
-            self.show(_bar(max(unfinished, key=lambda stage: stage.numActiveTasks)))
+        if self._jobs.show_progress and unfinished and time.monotonic() - self._began > QUIET_SECONDS:
+            self._say(f"The url to track the job: {self._jobs.url}", once_for=self._jobs.url)
+            self.show(_bar(max(unfinished, key=lambda stage: stage.numActiveTasks)) + _time_left(millis_left))
+
+    def _warn(self, text: str, once_for: str) -> None:
+        if self._jobs.tell_warnings:
+            self._say(f"warning: {text}", once_for)
+
+    def _say(self, line: str, once_for: str) -> None:
+        """An action in a loop does not repeat itself. Nothing is said for an empty subject."""
+        if once_for and once_for not in self._jobs.said:
+            self._jobs.said.add(once_for)
+            self.show("")
+            print(line, file=sys.stderr)
 
     def show(self, line: str) -> None:
         if line != self._line:
@@ -70,16 +86,21 @@ def _bar(stage: SparkStageInfo) -> str:
     return f"[Stage {stage.stageId}, {stage.name}: {bar:{BAR_WIDTH}} {counts}]"
 
 
+def _time_left(millis: int) -> str:
+    seconds = millis // 1000 + 1
+    return "" if millis < 0 else f" about {seconds} s left" if seconds < 100 else f" about {seconds / 60:.0f} min left"
+
+
 class Jobs:
     """Any number of threads may run jobs at a time."""
 
-    def __init__(self, mode: str, show_progress: bool) -> None:
+    def __init__(self, mode: str, show_progress: bool, url: str) -> None:
         self.tell_warnings, self.tell_summaries = True, False
-        self._mode, self._show_progress = mode, show_progress
+        self._mode, self.show_progress, self.url = mode, show_progress, url
         self._numbers = itertools.count()
         self._running: dict[int, Job] = {}
         self._ended: deque[Job] = deque(maxlen=1000)
-        self._warned = {""}
+        self.said: set[str] = set()
 
     def running(self) -> list[Job]:
         return list(self._running.values())
@@ -93,7 +114,7 @@ class Jobs:
 
     def run(self, node: Node, sink: Callable, partitions: list[int], settings: JobSettings, output: str) -> list[Any]:
         """Returns the records of the partitions, in their order. No partitions means all."""
-        job = Job(next(self._numbers), settings.properties, self._show_progress)
+        job = Job(next(self._numbers), settings.properties, self)
         self._running[job.number] = job
         status = "FAILED"
         try:
@@ -106,11 +127,6 @@ class Jobs:
             self._ended.append(job)
             del self._running[job.number]
             job.show("")
-        if self.tell_warnings and job.warning not in self._warned:
-            self._warned.add(job.warning)
-            # The engine passes such bytes on, and the workers replace them.
-            warning = job.warning.replace("they were read as they are", "in strings U+FFFD stands in their place")
-            print(f"warning: {warning}", file=sys.stderr)
         if self.tell_summaries:
             print(job.summary(self._mode), file=sys.stderr)
         return _unpack(results)

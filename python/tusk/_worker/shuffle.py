@@ -16,6 +16,11 @@ from tusk._worker.task import Task
 
 SAMPLES = 256  # So many keys are looked at per flush, to find those that are hot.
 
+# Keys are counted by their text, so only that of huge ones may be shortened.
+KEY_TEXT = reprlib.Repr()
+KEY_TEXT.maxstring = KEY_TEXT.maxother = KEY_TEXT.maxlong = 1024
+KEY_TEXT.maxtuple = KEY_TEXT.maxfrozenset = 64
+
 
 def portable_hash(x: Any) -> int:
     """Hashes a key alike in all workers, and as PySpark does, so that records lie in the partitions a book shows.
@@ -75,7 +80,7 @@ def _flush(task: Task, buckets: dict[int, list], batcher: Batcher, seen: Counter
     parcel, size = [], 0
     for partition, pairs in buckets.items():
         if len(pairs) >= 4 * stride:
-            for text, count in Counter(reprlib.repr(key) for key, _ in pairs[::stride]).most_common(3):
+            for text, count in Counter(KEY_TEXT.repr(key) for key, _ in pairs[::stride]).most_common(3):
                 if count >= 4:  # Fewer may be chance.
                     seen[partition, text] += count * stride
         for batch in batcher.batches(pairs):

@@ -7,6 +7,7 @@
 #include "common/concurrent/thread_pool.h"
 #include "common/concurrent/timer.h"
 #include "common/config/core_keys.h"
+#include "common/config/engine_keys.h"
 #include "common/config/yarn_keys.h"
 #include "common/grpc/server.h"
 #include "common/http/http_server.h"
@@ -52,6 +53,12 @@ Status ReadAddresses(const Configuration& conf, ResourceManagerServerOptions* ou
       out->core.web_address =
           IsAnyHost(configured->host) ? HostPort{own.name(), configured->port}.ToString() : text;
     }
+  }
+  // A wrong address here is the history server's to refuse.
+  if (const auto text = conf.Get(keys::kHistoryWebAddress); text.ok()) {
+    auto history = ParseHostPort(*text);
+    if (history.ok() && IsAnyHost(history->host)) history->host = own.name();
+    if (history.ok()) out->core.history_address = history->ToString();
   }
   return Status::Ok();
 }

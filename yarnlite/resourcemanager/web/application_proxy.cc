@@ -15,7 +15,7 @@ namespace {
 
 using namespace std::chrono_literals;  // NOLINT
 
-constexpr int kRequestsPerApplication = HttpServer::kRelayThreads / 3;  // A browser opens six.
+constexpr int kRequestsPerServer = HttpServer::kRelayThreads / 3;  // A browser opens six.
 constexpr size_t kMaxAnswerBytes = 16 << 20;
 constexpr const char* kRequestHeaders[] = {"Accept", "Accept-Encoding", "Accept-Language",
                                            "User-Agent"};
@@ -69,7 +69,7 @@ class ApplicationProxy {
     const auto id = ApplicationId::Parse(request.parameters["id"]);
     if (!id.ok()) return HttpResponse::Error(id.status());
     const auto found = core_->Report({}, *id);
-    if (!found.ok()) return HttpResponse::Error(found.status());
+    if (!found.ok()) return LeadToHistory(request, *id, found.status());
     const ApplicationReport& report = found->report;
     if (!IsFinal(report.state) && report.state != ApplicationState::kRunning) {
       return Notice(200, report, "This application has not begun yet. " + report.diagnostics, 2);
@@ -79,6 +79,19 @@ class ApplicationProxy {
   }
 
  private:
+  // The history server may know a job from before this ResourceManager's start.
+  HttpResponse LeadToHistory(const HttpRequest& request, const ApplicationId& id,
+                             const Status& unknown) {
+    ApplicationReport report;
+    report.id = id;
+    report.type = "TUSK";
+    report.state = ApplicationState::kFinished;
+    report.original_tracking_url =
+        core_->options().history_address + "/jobhistory/job/" + id.ToString();
+    const bool earlier = id.cluster_timestamp < core_->options().start_ms;
+    return earlier && HasOwnPage(report) ? Lead(request, report) : HttpResponse::Error(unknown);
+  }
+
   HttpResponse Lead(const HttpRequest& request, const ApplicationReport& report) {
     const TrackingUrl url = *TrackingUrl::Parse(report.original_tracking_url);
     // The pages of other history servers do not expect to stand behind a proxy.
@@ -92,11 +105,12 @@ class ApplicationProxy {
     if (request.path.find("/..") != std::string::npos) {
       return HttpResponse::Text(400, "the proxy takes no path with /.. in it\n");
     }
-    if (!Enter(report.id)) {
-      return Notice(503, report, "This application has not answered earlier requests yet.", 5);
+    if (!Enter(url.server.ToString())) {
+      return Notice(503, report, url.server.ToString() + " has not answered earlier requests yet.",
+                    5);
     }
     StatusOr<HttpResponse> answer = Relay(request, url, base, rest);
-    Leave(report.id);
+    Leave(url.server.ToString());
     return answer.ok() ? *std::move(answer) : NoAnswer(report, url, answer.status());
   }
 
@@ -150,22 +164,22 @@ class ApplicationProxy {
     return source.starts_with("127.") && !IsThisMachine(target) ? "" : source;
   }
 
-  bool Enter(const ApplicationId& id) EXCLUDES(mu_) {
+  bool Enter(const std::string& server) EXCLUDES(mu_) {
     MutexLock lock(mu_);
-    if (open_requests_[id] >= kRequestsPerApplication) return false;
-    ++open_requests_[id];
+    if (open_requests_[server] >= kRequestsPerServer) return false;
+    ++open_requests_[server];
     return true;
   }
 
-  void Leave(const ApplicationId& id) EXCLUDES(mu_) {
+  void Leave(const std::string& server) EXCLUDES(mu_) {
     MutexLock lock(mu_);
-    if (--open_requests_[id] == 0) open_requests_.erase(id);
+    if (--open_requests_[server] == 0) open_requests_.erase(server);
   }
 
   const ResourceManager* const core_;
 
   Mutex mu_;
-  std::map<ApplicationId, int> open_requests_ GUARDED_BY(mu_);
+  std::map<std::string, int> open_requests_ GUARDED_BY(mu_);
 };
 
 }  // namespace

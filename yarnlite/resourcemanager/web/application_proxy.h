@@ -4,7 +4,8 @@
 // registered. The visitor chooses only the path below it. No cookie or credential is passed on and
 // no redirect is followed. After the end, the way leads to the history page that the master named.
 //
-// Threads: requests run on the server's relay threads; one application gets a third of them at most.
+// Threads: requests run on the server's relay threads; one master or history server gets a third
+//          of them at most.
 // Life:    `core` outlives the server.
 // Fails:   with a page that says why: 403 for an address that tracking_url.h forbids, 502 for a
 //          master that does not answer, 503 for one that has too many requests open.

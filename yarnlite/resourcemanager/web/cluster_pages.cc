@@ -20,6 +20,12 @@ std::string Percent(float progress) {
 
 // ---- pages
 
+// Cuts a long text between two words. The application's own page has all of it.
+std::string Shortened(const std::string& text) {
+  constexpr size_t kLongest = 120;
+  return text.size() <= kLongest ? text : text.substr(0, text.rfind(' ', kLongest) + 1) + "...";
+}
+
 Html ApplicationsTable(const std::vector<ApplicationReport>& reports) {
   Html rows;
   for (auto it = reports.rbegin(); it != reports.rend(); ++it) {
@@ -27,7 +33,8 @@ Html ApplicationsTable(const std::vector<ApplicationReport>& reports) {
     const Html name = HasOwnPage(*it) ? HtmlLink("/proxy/" + id + "/", it->name) : Html(it->name);
     rows += HtmlRow({HtmlLink("/cluster/app/" + id, id), name, it->type, it->user,
                      ApplicationStateName(it->state), FinalStatusName(it->final_status),
-                     Percent(it->progress), it->used_containers, it->diagnostics});
+                     Percent(it->progress), it->used_containers,
+                     reports.size() == 1 ? it->diagnostics : Shortened(it->diagnostics)});
   }
   return HtmlTable({"Application", "Name", "Type", "User", "State", "Final state", "Progress",
                     "Containers", "Diagnostics"},
@@ -48,6 +55,10 @@ HttpResponse ClusterPage(const ResourceManager& core) {
   const auto [used, total] = core.UsedAndTotal();
   Html body = HtmlParagraph(used.ToString() + " of " + total.ToString() + " in use");
   body += HtmlHeading("Applications") + ApplicationsTable(core.Applications());
+  if (const std::string& history = core.options().history_address; !history.empty()) {
+    body += HtmlParagraph(
+        HtmlLink("http://" + history + "/", "Earlier jobs, if the history server runs"));
+  }
   body += HtmlHeading("Nodes") + NodesTable(core.Nodes());
   return HttpResponse::Html(HtmlPage("ResourceManager", body));
 }
