@@ -33,7 +33,7 @@ int main(int argc, char** argv) {
   }
 
   const auto edges =
-      session.TextFile(args[0], 4)
+      session.TextFile(args[0], session.engine().default_parallelism())
           .Filter([](std::string_view line) { return !line.empty() && line[0] != '#'; })
           .Map([](std::string_view line) { return ParseLink(line); });
   const auto links = tusk::GroupByKey(edges).Cache();
