@@ -240,9 +240,7 @@ class Replicas(WithContext):
         self.assertEqual(made.collect(), records)
 
 
-class CommandLine(WithContext):
-    settings = {"spark.ui.showConsoleProgress": "true"}
-
+class Skew(WithContext):
     def test_a_hot_key_is_named_and_similar_keys_are_not_taken_for_one(self):
         def visits(user):
             return self.sc.range(30_000).map(lambda n: (f"https://example.org/{user(n):05}/profile/index.html", n))
@@ -252,6 +250,10 @@ class CommandLine(WithContext):
             visits(lambda n: 7).partitionBy(4, len).count()
         self.assertEqual((said.getvalue().count("is skewed"), said.getvalue().count("hot key")), (2, 1))
         self.assertIn("the hot key is 'https://example.org/00007/profile/index.html'", said.getvalue())
+
+
+class Progress(WithContext):
+    settings = {"spark.ui.showConsoleProgress": "true"}
 
     def test_a_long_job_tells_its_page_and_the_time_left(self):
         def cancel_once_told():
