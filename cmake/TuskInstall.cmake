@@ -3,7 +3,7 @@
 set(home lib/tusk)  # It is laid out as a build folder is (common/base/installation.h).
 set(daemons tusk-namenode tusk-journalnode tusk-datanode tusk-resourcemanager tusk-nodemanager tusk-historyserver)
 set(commands tusk hdfs yarn mapred hadoop)
-set(built_in_jobs streaming wordcount teragen terasort teravalidate lrgen lr-mapreduce lr-rdd pagerank skew)
+set(built_in_jobs streaming wordcount wordcount-uncombined teragen terasort teravalidate lrgen lr-mapreduce lr-rdd pagerank skew)
 
 # Links targets so that they find their libraries below `paths` in both trees, without relinking.
 function(tusk_finds_libraries paths)

@@ -1,1 +1,2 @@
 tusk_example(wordcount word_count.cc)
+tusk_example(wordcount-uncombined uncombined.cc)

@@ -48,6 +48,12 @@ StatusOr<ModesBench::Plan> ModesBench::PlanOf(BenchProgram program) {
       plan.name = "word count";
       plan.ways = {{"wordcount", "disk"}, {"wordcount", "memory"}};
       plan.compared = {{0, 1}};
+      // The combiner leaves so little to shuffle that even a slow disk costs it almost nothing.
+      if (!options_->disk.empty()) {
+        plan.ways.insert(plan.ways.end(),
+                         {{"wordcount-uncombined", "disk"}, {"wordcount-uncombined", "memory"}});
+        plan.compared.push_back({2, 3});
+      }
       plan.compare = &CompareFiles;
       ASSIGN_OR_RETURN(plan.input, options_->input.empty() ? inputs_.Text(options_->size_bytes)
                                                            : inputs_.Given(options_->input));

@@ -13,7 +13,8 @@ constexpr const char* kUsage =
     "usage: %s [--mode disk|memory] [--name NAME] [-D key=value]... [-files A,B#NAME]\n"
     "         [-archives A,B#NAME] PROGRAM [ARGUMENTS]...\n"
     "  PROGRAM is the path of a program linked to libtusk, or a built-in one:\n"
-    "  wordcount, teragen, terasort, teravalidate, lrgen, lr-mapreduce, lr-rdd, pagerank, skew\n";
+    "  wordcount, wordcount-uncombined, teragen, terasort, teravalidate, lrgen, lr-mapreduce,\n"
+    "  lr-rdd, pagerank, skew\n";
 
 // Java classes that would change the results: a program of Tusk has its parts in its own code.
 Status CheckNoJavaClasses(const Configuration& conf) {
