@@ -3,7 +3,7 @@ the same programs in Java on Spark?
 
 Spark is that of tests/compat/install.sh; it needs a JDK. It runs as local[*] with 8 GB, Kryo and the
 parallel collector on local files, and its start is not counted. Ours are whole jobs on the DFS of one worker
-with as much memory. Both must give the same results.
+with as much memory and as many tasks at a time. Both must give the same results.
 """
 import os
 import pathlib
@@ -20,7 +20,8 @@ from modes import inputs
 POINTS = 5_000_000
 LINES = 10_000_000
 ITERATIONS = 10
-SETTINGS = {"dfs.replication": 1, "yarn.nodemanager.resource.memory-mb": 16384}
+# Unless it is told otherwise, a runner leaves one core of its worker free.
+SETTINGS = {"dfs.replication": 1, "yarn.nodemanager.resource.memory-mb": 16384, "tusk.runner.vcores": os.cpu_count()}
 
 
 class Spark:
