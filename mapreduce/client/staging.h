@@ -78,7 +78,6 @@ class Staging {
   Staging(std::string root, std::shared_ptr<FileSystem> file_system)
       : root_(std::move(root)), file_system_(std::move(file_system)) {}
 
-  Status MakeShared(const std::string& directory);
   std::string UserDirectory(const std::string& user) const;
   StatusOr<yarnlite::LocalResource> Describe(const std::string& path) const;
   Status RemoveIfOld(const std::string& directory, int64_t now_ms);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/shared_directory.h"
 #include "common/base/log.h"
 
 namespace tusk::mapreduce {
@@ -18,18 +19,6 @@ bool IsApplicationId(std::string_view name) {
   constexpr std::string_view kPrefix = "application_";
   return name.starts_with(kPrefix) &&
          name.find_first_not_of("0123456789_", kPrefix.size()) == std::string_view::npos;
-}
-
-// Makes the folders that are missing. Everybody may add to them, as Java's jobs and other users'
-// history servers do, but nobody may take away what is another's.
-Status MakeSticky(FileSystem& files, const std::string& directory) {
-  ASSIGN_OR_RETURN(const auto there, files.FindStatus(directory));
-  if (there.has_value()) return Status::Ok();
-  if (const size_t slash = directory.rfind('/'); slash != 0 && slash != std::string::npos) {
-    RETURN_IF_ERROR(MakeSticky(files, directory.substr(0, slash)));
-  }
-  RETURN_IF_ERROR(files.Mkdirs(directory));
-  return files.SetPermission(directory, {01777});
 }
 
 }  // namespace
@@ -86,7 +75,8 @@ Status JobHistory::Keep(const std::string& id, const std::string& path) {
     LOG_WARN("a report is left out path={}: {}", path, report.status());
     return Status::Ok();
   }
-  RETURN_IF_ERROR(MakeSticky(*file_system_, options_.done_directory));
+  // Java's jobs and the history servers of other users write there too.
+  RETURN_IF_ERROR(client::MakeSharedDirectory(*file_system_, options_.done_directory));
   const std::string partial = options_.done_directory + "/.partial-" + file_system_->user();
   RETURN_IF_ERROR(file_system_->WriteFile(
       partial, EncodeReport({.status = report->status, .detail = report->detail}),

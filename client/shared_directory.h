@@ -1,0 +1,13 @@
+// Directories in which every user may keep files of their own, as in /tmp.
+#pragma once
+
+#include <string>
+
+#include "client/file_system.h"
+
+namespace tusk::client {
+
+// Makes `directory` and its missing parents with mode 1777. What exists already is left as it is.
+Status MakeSharedDirectory(FileSystem& files, const std::string& directory);
+
+}  // namespace tusk::client
