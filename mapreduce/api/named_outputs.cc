@@ -19,11 +19,19 @@ bool IsControl(char c) {
 bool IsSafe(std::string_view name) {
   const std::string path = "/" + std::string(name) + "/";
   const auto holds = [&path](const char* part) { return path.find(part) != std::string::npos; };
-  return name != "part" && std::ranges::none_of(name, IsControl) && !holds("//") && !holds("/./") &&
-         !holds("/../") && !holds(":") && !holds("/_temporary/") && !holds("/_SUCCESS/");
+  return std::ranges::none_of(name, IsControl) && !holds("//") && !holds("/./") && !holds("/../") &&
+         !holds(":") && !holds("/_temporary/") && !holds("/_SUCCESS/");
 }
 
 }  // namespace
+
+StatusOr<std::string> OutputBaseName(const TaskContext& task, const JobOptions& options) {
+  const std::string key = "mapreduce.output.basename";
+  const std::string name = options.Get(key).value_or(task.Option(key).value_or("part"));
+  if (IsSafe(name) && name.find('/') == std::string::npos) return name;
+  return InvalidArgumentError(key + " cannot be " + Quoted(name) +
+                              ": give the beginning of a file name, without \"/\" or \":\"");
+}
 
 std::string TaskFileName(std::string_view name, bool of_mapper, int partition) {
   char suffix[32];
@@ -41,11 +49,13 @@ std::string Quoted(std::string_view text) {
 
 StatusOr<std::string> NamedOutputs::Prepare(std::string_view name) {
   const std::string what = "Named output " + Quoted(name);
-  if (!IsSafe(name)) {
+  ASSIGN_OR_RETURN(const std::string base, OutputBaseName(*task_, *options_));
+  if (name == base || !IsSafe(name)) {
     return InvalidArgumentError(
         what +
         " cannot be used: give a path within the output folder, such "
-        "as \"errors\" or \"2024/part\", without \"..\" or \":\" and other than \"part\"");
+        "as \"errors\" or \"2024/part\", without \"..\" or \":\" and other than " +
+        Quoted(base));
   }
   if (files_.size() == kMostFiles) {
     return ResourceExhaustedError(what + " is one more than the " + std::to_string(kMostFiles) +

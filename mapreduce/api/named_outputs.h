@@ -18,6 +18,9 @@
 
 namespace tusk::mapreduce {
 
+// Returns mapreduce.output.basename, by default "part". Fails for what is no plain file name.
+TUSK_EXPORT StatusOr<std::string> OutputBaseName(const TaskContext& task,
+                                                 const JobOptions& options);
 // Returns "part-m-00003" and the like.
 TUSK_EXPORT std::string TaskFileName(std::string_view name, bool of_mapper, int partition);
 // Returns the beginning of a user's text, in quotes and on one line, for a message.

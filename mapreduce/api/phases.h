@@ -570,8 +570,9 @@ struct OutputSink final : PairStage<K, V> {
 
  private:
   Status Open() {
+    ASSIGN_OR_RETURN(const std::string base, OutputBaseName(*task_, options));
     open_ = true;
-    name_ = TaskFileName("part", map_only_, task_->attempt().partition);
+    name_ = TaskFileName(base, map_only_, task_->attempt().partition);
     return writer_.Open(*task_, options, name_.c_str());
   }
 

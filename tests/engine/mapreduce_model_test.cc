@@ -371,6 +371,17 @@ TEST_P(TroubledJobs, NamedOutputsHoldEachRecordOnce) {
   EXPECT_EQ(Sorted(ReadLines("others/part-*")), Sorted(LinesOf(model[1])));
 }
 
+TEST_P(TroubledJobs, TheBaseNameBeginsEachOutputFileAndStaysInTheFolder) {
+  WriteLines("in", {"a\t1"});
+  for (const std::string name : {"", "../up", "a/b", "counts"}) {
+    Job job = NewJob<SecondarySort>();
+    job.Set("mapreduce.output.basename", name);
+    EXPECT_EQ(job.Run().ok(), name == "counts") << name;
+  }
+  EXPECT_EQ(ReadLines("out/counts-r-*").size(), 1);
+  EXPECT_TRUE(Files("out/part-*").empty());
+}
+
 TEST_P(TroubledJobs, ANamedOutputStaysInItsFolderAndKeepsItsFormat) {
   WriteLines("in", {"a\t1", "a\t-1"});
   for (const std::string name : {"", "../up", "/root", "part", "_temporary/x", "others"}) {
