@@ -180,6 +180,30 @@ StatusOr<int64_t> SizeOption(const JobOptions& options, std::string_view key, in
   return value;
 }
 
+void AddPaths(std::string_view list, std::vector<std::string>* out) {
+  std::string path;
+  int depth = 0;
+  for (const char c : list) {
+    if (c == '{') ++depth;
+    if (c == '}' && depth > 0) --depth;
+    if (c != ',' || depth > 0) {
+      path.push_back(c);
+      continue;
+    }
+    if (!path.empty()) out->push_back(std::exchange(path, {}));
+  }
+  if (!path.empty()) out->push_back(std::move(path));
+}
+
+std::vector<std::string> InputPaths(FileSystem& fs, const std::string& list) {
+  std::vector<std::string> paths;
+  AddPaths(list, &paths);
+  if (paths.empty() || paths.front() == list) return {list};
+  const auto whole = fs.Glob(list);
+  if (whole.ok() && !whole->empty()) return {list};
+  return paths;
+}
+
 StatusOr<std::vector<FileEntry>> ListInput(FileSystem& fs, const std::vector<std::string>& paths,
                                            const JobOptions& options) {
   const bool recursive = IsTrue(options.Get(input_option::kRecursive));

@@ -58,6 +58,11 @@ inline constexpr const char* kRecordDelimiter = "textinputformat.record.delimite
 inline constexpr const char* kMaxLineBytes = "mapreduce.input.linerecordreader.line.maxlength";
 }  // namespace input_option
 
+// Appends the paths between the commas of `list`. A comma within "{a,b}" belongs to its pattern.
+TUSK_EXPORT void AddPaths(std::string_view list, std::vector<std::string>* out);
+// Returns the paths of such a list, unless the whole of it names something that exists.
+TUSK_EXPORT std::vector<std::string> InputPaths(FileSystem& fs, const std::string& list);
+
 // Files behind the paths: files, folders, globs. Names that begin with _ or . are left out within
 // folders and among what a pattern matches. Hadoop's errors: "Input path does not exist: ...",
 // "Input Pattern ... matches 0 files", and "Path is not a file: ..." of a folder in a folder.

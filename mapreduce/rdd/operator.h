@@ -73,12 +73,20 @@ void EncodeOwned(const T& value, Writer& out) {
   }
 }
 
+// F returns nothing and does not need a sum that it can change. Functions with `auto` parameters are
+// not asked: that would compile their bodies for a constant sum.
+template <class F, class Sum, class T>
+concept LosesItsSum =
+    (requires { &F::operator(); } || requires { &F::Own::operator(); }) && std::is_void_v<std::invoke_result_t<F, const Sum&, T&>>;
+
 // Calls a function that either changes `sum` in place or returns the new sum.
 template <class F, class Sum, class T>
 void FoldInto(F&& function, Sum& sum, T&& value) {
   using Result = std::remove_cvref_t<decltype(function(sum, value))>;
   static_assert(!(std::is_integral_v<Sum> && std::is_floating_point_v<Result>),
                 "The sum has the type of its zero, which would cut off the fractions: write 0.0");
+  static_assert(!LosesItsSum<std::remove_cvref_t<F>, Sum, T>,
+                "This function changes only its copy of the sum: return it, or take it as Sum&");
   if constexpr (std::is_void_v<Result>) {
     function(sum, value);
   } else if constexpr (requires { function(std::move(sum), value); }) {
@@ -131,6 +139,7 @@ class Buffer {
 template <class F, class... S>
 struct Function {
   static_assert(std::is_empty_v<F>);
+  using Own = F;
 
   template <class... A>
     requires std::is_invocable_v<F, const S&..., A...>

@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "common/config/old_job_names.h"
+#include "mapreduce/formats/file_input.h"
 #include "mapreduce/streaming/streaming_job.h"
 #include "mapreduce/streaming/streaming_phases.h"
 
@@ -50,22 +51,6 @@ const Flag* FindFlag(std::string_view word) {
   const auto* const it = std::find_if(std::begin(kFlags), std::end(kFlags),
                                       [&](const Flag& flag) { return flag.name == word; });
   return it == std::end(kFlags) ? nullptr : it;
-}
-
-// Paths between commas, except within "{a,b}" of a pattern.
-void AddPaths(std::string_view list, std::vector<std::string>* out) {
-  std::string path;
-  int depth = 0;
-  for (const char c : list) {
-    if (c == '{') ++depth;
-    if (c == '}' && depth > 0) --depth;
-    if (c != ',' || depth > 0) {
-      path.push_back(c);
-      continue;
-    }
-    if (!path.empty()) out->push_back(std::exchange(path, {}));
-  }
-  if (!path.empty()) out->push_back(std::move(path));
 }
 
 // One name for each setting: Hadoop has them of three generations.

@@ -69,6 +69,28 @@ TEST_F(RddTextbookTest, GroupsSetsAndOuterJoinsAreSavedAsText) {
   EXPECT_TRUE(Says(rows.SaveAsTextFile(""), "Output directory not set"));
 }
 
+TEST_F(RddTextbookTest, CommasPartInputPathsUnlessAFileHasThatName) {
+  const std::string path = Write("a\n");
+  std::ofstream(path + "2") << "b\n";
+  std::ofstream(path + ",3") << "c\n";
+  EXPECT_EQ(Records(session.TextFile(path + "," + path + "{2,9}")), (Strings{"a", "b"}));
+  EXPECT_EQ(Records(session.TextFile(path + ",3")), Strings{"c"});
+  EXPECT_EQ(*WholeTextFiles(session, path + "," + path + "2").Count(), 2);
+  EXPECT_TRUE(Says(session.TextFile(path + "," + path + "4").Count().status(), "does not exist"));
+}
+
+TEST(RddFoldTest, AFunctionThatCanOnlyChangeItsCopyOfTheSumIsRecognised) {
+  const auto copy = [](int, int) {};
+  const auto reference = [](int&, int) {};
+  const auto forwarding = [](auto&&, int) {};
+  const auto returning = [](int sum, int) { return sum; };
+  EXPECT_TRUE((rdd::LosesItsSum<decltype(copy), int, int>));
+  EXPECT_TRUE((rdd::LosesItsSum<rdd::Function<decltype(copy)>, int, int>));
+  EXPECT_FALSE((rdd::LosesItsSum<decltype(reference), int, int>));
+  EXPECT_FALSE((rdd::LosesItsSum<rdd::Function<decltype(forwarding)>, int, int>));
+  EXPECT_FALSE((rdd::LosesItsSum<decltype(returning), int, int>));
+}
+
 TEST_F(RddTextbookTest, WholeFilesComeAsUtf8WithoutAMark) {
   for (const std::string& saved : Strings{"ä", "\xef\xbb\xbfä", {"\xff\xfe\xe4\0", 4}}) {
     EXPECT_EQ(Records(WholeTextFiles(session, Write(saved))).at(0).second, "ä");

@@ -223,7 +223,8 @@ NodeHandle AddFileSource(const char* name, mapreduce::Engine& engine, const std:
                          const Where& where) {
   return AddReader(engine, std::string(name) + " " + path,
                    WithEnds(SpecOf<ReadFileOp>(Encoded(content)), name, {}, decoder, where),
-                   mapreduce::SplitFiles(*engine.file_system(), OptionsOf(engine), {path},
+                   mapreduce::SplitFiles(*engine.file_system(), OptionsOf(engine),
+                                         mapreduce::InputPaths(*engine.file_system(), path),
                                          /*record_bytes=*/1, partitions),
                    where);
 }
@@ -252,7 +253,9 @@ Rdd<std::pair<std::string, std::string>> WholeTextFiles(Session& session, const 
                                                         int partitions, Where where) {
   using Files = Rdd<std::pair<std::string, std::string>>;
   mapreduce::Engine& engine = session.engine();
-  const auto files = mapreduce::ListInput(session.file_system(), {path}, rdd::OptionsOf(engine));
+  const auto files = mapreduce::ListInput(session.file_system(),
+                                          mapreduce::InputPaths(session.file_system(), path),
+                                          rdd::OptionsOf(engine));
   if (!files.ok()) return Files(rdd::Failed(files.status()));
   if (partitions <= 0) partitions = std::max(1, engine.default_parallelism());
   return Files(rdd::AddReader(engine, "WholeTextFiles " + path, rdd::SpecOf<rdd::WholeFilesOp>(),
