@@ -36,11 +36,14 @@ class LoggedEdits {
  public:
   explicit LoggedEdits(TxId first) : first_(first) {}
 
-  void Add(std::string_view payload) {
+  void Add(std::string_view payload, uint64_t epoch = 0) {
+    epoch_ = epoch;
     payloads_ += payload;
     ends_.push_back(payloads_.size());
   }
 
+  // In which the last one was written. Only a shared journal tells it.
+  uint64_t epoch() const { return epoch_; }
   bool empty() const { return ends_.empty(); }
   size_t size() const { return ends_.size(); }
   size_t bytes() const { return payloads_.size(); }
@@ -57,6 +60,7 @@ class LoggedEdits {
 
  private:
   TxId first_;
+  uint64_t epoch_ = 0;
   bool reaches_end_ = false;
   std::string payloads_;
   std::vector<size_t> ends_;
@@ -101,6 +105,8 @@ class Journal {
   // Whether nobody else can have begun a turn since ours: to be asked after an answer was computed
   // and before it leaves. Always so where one NameNode has the journal for itself.
   virtual bool HoldsLease() const { return true; }
+  // False when its last answers show that it could not give us a turn, even if that were free.
+  virtual bool reachable() const { return true; }
   // Ends our turn, so that another writer need not wait for its time to run out.
   virtual void GiveUp() {}
   // The writer before has probably given up: a TakeEpoch that waits is to ask again at once.

@@ -54,7 +54,7 @@ class MemoryLog {
     MutexLock lock(mu_);
     for (auto i = static_cast<size_t>(after.value()); i < edits_.size(); ++i) {
       if (edits.size() == kAtMost) break;
-      edits.Add(edits_[i]);
+      edits.Add(edits_[i].first, edits_[i].second);
     }
     return edits;
   }
@@ -69,7 +69,7 @@ class MemoryLog {
       const char* const frame = batch.frames.data() + at;
       const auto length = LoadBigEndian<uint32_t>(frame + 8);
       CHECK_EQ(LoadBigEndian<uint64_t>(frame + 20), epoch);
-      edits_.emplace_back(frame + kFrameHeaderSize, length);
+      edits_.emplace_back(std::string(frame + kFrameHeaderSize, length), epoch);
       at += kFrameHeaderSize + length;
     }
     CHECK_EQ(batch.last.value(), static_cast<int64_t>(edits_.size()));
@@ -81,7 +81,8 @@ class MemoryLog {
   mutable Mutex mu_;
   uint64_t epoch_ GUARDED_BY(mu_) = 0;
   std::shared_ptr<const std::atomic<bool>> writer_ GUARDED_BY(mu_);
-  std::vector<std::string> edits_ GUARDED_BY(mu_);  // that of txid 1 first
+  // Payload and epoch of each, that of txid 1 first.
+  std::vector<std::pair<std::string, uint64_t>> edits_ GUARDED_BY(mu_);
 };
 
 // Threads: thread-safe; answers on the executor, in the order of the calls.
@@ -117,6 +118,7 @@ class MemoryJournal final : public Journal {
   void PurgeUpTo(TxId /*last*/) override {}
   JournalObstacle obstacle() const override { return obstacle_; }
   bool HoldsLease() const override { return !cut_off_ && epoch_ == log_->epoch(); }
+  bool reachable() const override { return !cut_off_; }
   void GiveUp() override { *reached_ = false; }
   bool turns_last() const override { return log_->lasting(); }
 

@@ -5,21 +5,32 @@
 namespace tusk::namenode {
 
 void AnswerGate::Hold(Release release) {
-  const auto held = std::make_shared<Held>(std::move(release));
-  namesystem_->WakeWhenSynced([this, held] { Leave(held.get(), may_answer_()); });
+  AwaitLog(std::make_shared<Held>(std::move(release), namesystem_->epoch()));
+}
+
+void AnswerGate::AwaitLog(const std::shared_ptr<Held>& held) {
+  namesystem_->WakeWhenSynced([this, held] {
+    if (!MayAnswer(role_->state())) return AwaitRole(held);
+    Leave(held.get(), held->epoch == namesystem_->epoch());
+  });
   if (held->left) return;
   MutexLock lock(mu_);
   while (!held_.empty() && held_.front()->left) held_.pop_front();
   held_.push_back(held);
 }
 
-void AnswerGate::RefuseAll() {
+void AnswerGate::AwaitRole(const std::shared_ptr<Held>& held) {
+  if (held->left) return;
+  role_->WhenClear([this, held](bool ours) { ours ? AwaitLog(held) : Leave(held.get(), false); });
+}
+
+void AnswerGate::DoubtAll() {
   std::deque<std::shared_ptr<Held>> held;
   {
     MutexLock lock(mu_);
     held.swap(held_);
   }
-  for (const auto& each : held) Leave(each.get(), false);
+  for (const auto& each : held) AwaitRole(each);
 }
 
 void AnswerGate::Leave(Held* held, bool allowed) {

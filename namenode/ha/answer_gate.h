@@ -1,11 +1,11 @@
 // When the answers of one of several NameNodes may leave: once what they tell is durable, and only
 // while nobody else can have changed it.
 //
-// While the journals do not answer, they leave as refusals instead, so that clients go on elsewhere.
-// What was asked may still become durable: then the client, who asks again with the same call id, gets
-// the first answer.
+// While the journals do not answer, they wait as the calls at a standby do. When our turn goes on, they
+// leave after all. Otherwise they leave as refusals, so that clients go on elsewhere. What was asked may
+// still become durable: then the client, who asks again with the same call id, gets the first answer.
 //
-// Borrows: the namesystem, which outlives it.
+// Borrows: namesystem and role, which are stopped before it ends.
 // Threads: thread-safe.
 #pragma once
 
@@ -16,6 +16,7 @@
 
 #include "common/base/status.h"
 #include "common/concurrent/mutex.h"
+#include "namenode/ha/ha_role.h"
 #include "namenode/namesystem/namesystem.h"
 
 namespace tusk::namenode {
@@ -24,26 +25,27 @@ class AnswerGate {
  public:
   using Release = std::function<void(Status)>;
 
-  // `may_answer`: whether nobody else can have become active.
-  AnswerGate(Namesystem* namesystem, std::function<bool()> may_answer)
-      : namesystem_(namesystem), may_answer_(std::move(may_answer)) {}
+  AnswerGate(Namesystem* namesystem, HaRole* role) : namesystem_(namesystem), role_(role) {}
 
   // `release` is called once, perhaps at once: Ok, or kStandby in the place of the answers.
   void Hold(Release release) EXCLUDES(mu_);
-  // Refuses all that wait.
-  void RefuseAll() EXCLUDES(mu_);
+  // The journal does not confirm our turn, so what waits for it may wait in vain.
+  void DoubtAll() EXCLUDES(mu_);
 
  private:
   struct Held {
-    explicit Held(Release held) : release(std::move(held)) {}
+    Held(Release held, uint64_t turn) : release(std::move(held)), epoch(turn) {}
     Release release;
+    const uint64_t epoch;  // of the turn that has computed the answer
     std::atomic<bool> left{false};
   };
 
+  void AwaitLog(const std::shared_ptr<Held>& held) EXCLUDES(mu_);
+  void AwaitRole(const std::shared_ptr<Held>& held);
   static void Leave(Held* held, bool allowed);
 
   Namesystem* const namesystem_;
-  const std::function<bool()> may_answer_;
+  HaRole* const role_;
 
   Mutex mu_;
   std::deque<std::shared_ptr<Held>> held_ GUARDED_BY(mu_);  // in order; some have left

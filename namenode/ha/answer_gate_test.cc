@@ -15,13 +15,15 @@ class AnswerGateTest : public testing::Test {
   }
   void MakeDirAndHold(const std::string& path) {
     ASSERT_OK(active_.ns_->Mkdirs(active_.Super(), path, {0755}, true));
-    gate_.emplace(active_.ns_.get(), [this] { return may_answer_; });
+    Hold();
+  }
+  void Hold() {
+    gate_.emplace(active_.ns_.get(), active_.role_.get());
     gate_->Hold([this](const Status& status) { answers_.push_back(status.reason()); });
   }
 
   MemoryLog log_;
   HaNamesystem active_{&log_};
-  bool may_answer_ = true;
   std::optional<AnswerGate> gate_;
   std::vector<Reason> answers_;
 };
@@ -31,23 +33,36 @@ TEST_F(AnswerGateTest, AnAnswerLeavesOnceWhatItTellsIsDurable) {
   EXPECT_THAT(answers_, testing::IsEmpty());
   active_.Settle();
   EXPECT_THAT(answers_, testing::ElementsAre(Reason::kNone));
-  gate_->RefuseAll();
+  gate_->DoubtAll();
   EXPECT_EQ(answers_.size(), 1u);
 }
 
-TEST_F(AnswerGateTest, WithoutTheRoleItLeavesAsARefusal) {
-  MakeDirAndHold("/d");
-  may_answer_ = false;
+TEST_F(AnswerGateTest, WithoutTheLeaseItIsRefusedOnceAnotherOneIsActive) {
+  active_.shared_journal_->CutOff(true);
+  Hold();
+  gate_->DoubtAll();
   active_.Settle();
+  EXPECT_THAT(answers_, testing::IsEmpty());
+  active_.other_is_active_ = true;
+  active_.CatchUp();
   EXPECT_THAT(answers_, testing::ElementsAre(Reason::kStandby));
 }
 
-TEST_F(AnswerGateTest, WhatTheJournalNeverConfirmsIsRefusedOnce) {
-  MakeDirAndHold("/d");
-  gate_->RefuseAll();
+TEST_F(AnswerGateTest, ItLeavesAfterAllWhenTheTurnGoesOn) {
+  active_.shared_journal_->CutOff(true);
+  Hold();
+  gate_->DoubtAll();
+  EXPECT_THAT(answers_, testing::IsEmpty());
+  active_.shared_journal_->CutOff(false);
+  active_.CatchUp();
+  EXPECT_THAT(answers_, testing::ElementsAre(Reason::kNone));
+}
+
+TEST_F(AnswerGateTest, ItDoesNotLeaveInALaterTurn) {
+  ASSERT_OK(active_.BecomeStandby());
+  Hold();
+  ASSERT_OK(active_.BecomeActive());
   EXPECT_THAT(answers_, testing::ElementsAre(Reason::kStandby));
-  active_.Settle();  // durable after all: the client hears it when it asks again
-  EXPECT_EQ(answers_.size(), 1u);
 }
 
 }  // namespace

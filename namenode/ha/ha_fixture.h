@@ -41,7 +41,8 @@ class HaNamesystem : public OneThreadNamesystem {
         .on_unconfirmed = [] {},
         .on_needs_image = [this](const Status& why) { fatal_ = why.WithContext("needs an image"); },
         .on_needs_operator = [this](Status status) { fatal_ = std::move(status); },
-        .ask_others = [](const std::function<void(bool)>& answer) { answer(false); }});
+        .ask_others =
+            [this](const std::function<void(bool)>& answer) { answer(other_is_active_); }});
     role_->Start();
     return starts_active_ ? BecomeActive() : Status::Ok();
   }
@@ -70,6 +71,7 @@ class HaNamesystem : public OneThreadNamesystem {
   void CatchUp() { Pass(std::chrono::milliseconds(100)); }
 
   bool starts_active_ = false;
+  bool other_is_active_ = false;
   uint64_t newest_epoch_known_ = 0;
   MemoryJournal* shared_journal_ = nullptr;
   std::unique_ptr<HaRole> role_;

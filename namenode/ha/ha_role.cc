@@ -9,10 +9,6 @@ namespace tusk::namenode {
 namespace {
 
 constexpr Duration kLookInterval = std::chrono::milliseconds(50);
-// One that was told to become a standby leaves the next turn to others.
-constexpr Duration kModesty = std::chrono::seconds(10);
-// One that is not ready is better than nobody, after so long.
-constexpr Duration kPatience = std::chrono::seconds(10);
 
 Status Refusal(const std::string& why) {
   return FailedPreconditionError(why, Reason::kServiceFailed);
@@ -33,6 +29,7 @@ HaRole::HaRole(Dependencies dependencies)
                  .clock = deps_.clock,
                  .timer = deps_.timer,
                  .executor = deps_.executor,
+                 .on_edits = [this](uint64_t epoch) { HearOfActive(epoch); },
                  .on_end_reached =
                      [this] {
                        LOG_INFO("the shared edit log is caught up last_txid={}",
@@ -44,7 +41,7 @@ HaRole::HaRole(Dependencies dependencies)
                  .on_needs_operator = deps_.on_needs_operator}) {}
 
 void HaRole::Start() {
-  active_seen_ = deps_.clock->Now();
+  HearOfActive(0);
   follower_.Start();
   timer_ = deps_.timer->Every(kLookInterval,
                               [this] { deps_.executor->Post(guard_.Wrap([this] { Look(); })); });
@@ -65,8 +62,14 @@ RoleState HaRole::state() const {
 }
 
 Status HaRole::CheckReady() const {
-  const Namesystem& namesystem = *deps_.namesystem;
   if (state() == RoleState::kUnconfirmed) return Unconfirmed();
+  RETURN_IF_ERROR(CheckCanServe());
+  if (deps_.journal->reachable()) return Status::Ok();
+  return Refusal("The NameNode reaches no majority of the JournalNodes: check its network.");
+}
+
+Status HaRole::CheckCanServe() const {
+  const Namesystem& namesystem = *deps_.namesystem;
   if (!caught_up_) return Refusal("The NameNode has not read the shared edit log to its end yet.");
   if (namesystem.InSafeMode() && !namesystem.InManualSafeMode()) {
     return Refusal("The NameNode is in safemode. " + namesystem.SafeModeTip());
@@ -79,11 +82,14 @@ Status HaRole::CheckReady() const {
 void HaRole::Look() {
   if (phase_ == Phase::kActive) return LookAfterTurn();
   if (phase_ == Phase::kLeaving) return LookAfterLeaving();
-  if (deps_.namesystem->last_txid() > resigned_at_) no_candidate_until_ = TimePoint();
-  if (phase_ == Phase::kStandby && deps_.journal->turns_last() && caught_up_ &&
-      deps_.clock->Now() >= no_candidate_until_ && !SomebodyElseShouldLead()) {
-    Ask(nullptr);
-  }
+  if (deps_.journal->turns_last()) LookAfterCandidacy();
+}
+
+void HaRole::LookAfterCandidacy() {
+  const bool stands = caught_up_ && candidacy_.Stands(deps_.clock->Now(), CheckCanServe().ok());
+  if (phase_ == Phase::kStandby && stands) return TakeEpoch();
+  // A candidacy that somebody has asked for goes on.
+  if (phase_ == Phase::kCandidate && !stands && waiting_.empty()) deps_.journal->GiveUp();
 }
 
 void HaRole::LookAfterTurn() {
@@ -122,18 +128,6 @@ void HaRole::WhenConfirmed(std::function<void()> work) {
   }));
 }
 
-// Whether to leave the turn to others because we are not ready, and one of them may be.
-bool HaRole::SomebodyElseShouldLead() {
-  if (CheckReady().ok()) return false;
-  if (!std::exchange(asking_, true)) {
-    deps_.ask_others(Then<bool>(deps_.executor, guard_, [this](bool active) {
-      asking_ = false;
-      if (active) active_seen_ = deps_.clock->Now();
-    }));
-  }
-  return deps_.clock->Now() < active_seen_ + kPatience;
-}
-
 // ---- to active ---------------------------------------------------------------------------------
 
 void HaRole::BecomeActive(Done done) {
@@ -142,21 +136,20 @@ void HaRole::BecomeActive(Done done) {
 
 void HaRole::Ask(Done done) {
   const Phase phase = phase_;
-  if (phase == Phase::kActive && done != nullptr) {
+  if (phase == Phase::kActive) {
     return done(state() == RoleState::kActive ? Status::Ok() : Unconfirmed());
   }
-  if (phase == Phase::kLeaving && done != nullptr) {
+  if (phase == Phase::kLeaving) {
     return done(Refusal("the NameNode is becoming a standby just now"));
   }
-  if (done != nullptr) waiting_.push_back(std::move(done));
+  waiting_.push_back(std::move(done));
   if (phase == Phase::kCandidate) deps_.journal->Hurry();
-  if (phase != Phase::kStandby) return;
-  phase_ = Phase::kCandidate;
-  TakeEpoch();
+  if (phase == Phase::kStandby) TakeEpoch();
 }
 
 // This may take as long as the turn of the writer before: we go on following.
 void HaRole::TakeEpoch() {
+  phase_ = Phase::kCandidate;
   const auto next = [this](const StatusOr<uint64_t>& epoch) {
     if (!epoch.ok()) return StayStandby(epoch.status());
     phase_ = Phase::kBeginning;
@@ -231,10 +224,10 @@ void HaRole::BecomeStandby(Done done) {
 void HaRole::Leave(Done done) {
   switch (phase_) {
     case Phase::kStandby:
-      LeaveNextTurnToOthers();
+      candidacy_.Abstain(deps_.clock->Now());
       return done(Status::Ok());
     case Phase::kCandidate:  // the journal answers that we have given up
-      LeaveNextTurnToOthers();
+      candidacy_.Abstain(deps_.clock->Now());
       deps_.journal->GiveUp();
       return done(Status::Ok());
     case Phase::kBeginning:
@@ -247,16 +240,12 @@ void HaRole::Leave(Done done) {
   }
 }
 
-void HaRole::LeaveNextTurnToOthers() {
-  no_candidate_until_ = deps_.clock->Now() + kModesty;
-  resigned_at_ = deps_.namesystem->last_txid();
-}
-
 void HaRole::EndTurn() {
   phase_ = Phase::kLeaving;
   LOG_INFO("becoming standby last_txid={}", deps_.namesystem->last_txid());
   const auto settled = Then<Status>(deps_.executor, guard_, [this](const Status&) {
-    LeaveNextTurnToOthers();
+    HearOfActive(deps_.namesystem->epoch());
+    candidacy_.Abstain(deps_.clock->Now());
     deps_.journal->GiveUp();
     deps_.blocks->Follow();
     LOG_INFO("standby last_txid={}", deps_.namesystem->last_txid());
@@ -274,7 +263,7 @@ void HaRole::HearOfEpoch(uint64_t known) {
            deps_.namesystem->epoch());
   const auto proven = Then<Status>(deps_.executor, guard_, [this](const Status&) {
     Leave([this](const Status& left) {
-      if (left.ok()) Ask(nullptr);
+      if (left.ok()) Ask([](const Status&) {});
     });
   });
   deps_.namesystem->ProveTurn([proven] { proven(Status::Ok()); });

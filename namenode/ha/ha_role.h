@@ -15,9 +15,9 @@
 // not made durable cannot be taken back in memory, so its process ends then, or executes itself
 // again (Namesystem's on_fatal).
 //
-// An active one that the journal does not confirm (Journal::HoldsLease) answers nobody and sends its
-// clients on. It remains active all the same: when the journal is back and nobody else has been
-// there, everything goes on.
+// An active one that the journal does not confirm (Journal::HoldsLease) answers nobody, and sends its
+// clients on once another one is active. It remains active all the same: when the journal is back and
+// nobody else has been there, everything goes on.
 //
 // Whoever wants to know the role asks state(). The namesystem (may_append) and the block manager
 // (gives_orders_) each keep a switch under their own lock, which only these steps turn.
@@ -41,6 +41,7 @@
 #include "common/concurrent/timer.h"
 #include "namenode/blocks/block_manager.h"
 #include "namenode/edits/journal.h"
+#include "namenode/ha/candidacy.h"
 #include "namenode/ha/log_follower.h"
 #include "namenode/ha/role_state.h"
 #include "namenode/ha/standby_calls.h"
@@ -64,7 +65,7 @@ class HaRole {
     // DataNodes are to hear of our turn, before its first order.
     std::function<void(uint64_t epoch)> announce_turn;
     // Again and again while we are active and the journal does not confirm it: answers that wait for
-    // it are to leave as refusals.
+    // it may have to leave as refusals.
     std::function<void()> on_unconfirmed;
     // The log cannot be followed from our image: edits are gone, or do not apply to it. The process
     // is to begin again with the image of another NameNode.
@@ -83,12 +84,10 @@ class HaRole {
 
   // Takes no lock.
   RoleState state() const;
-  // Ok when a standby could do an active one's work now; else what it lacks. It asks for a turn by
-  // itself then, if that harms no living active (Journal::turns_last). One that is not ready does so
-  // only when nobody has been active for a while.
+  // Ok when a standby could do an active one's work now; else what it lacks.
   Status CheckReady() const;
 
-  // `done`: Ok once we are; also when we were before. kServiceFailed says why not. Null: nobody asks.
+  // `done`: Ok once we are; also when we were before. kServiceFailed says why not.
   void BecomeActive(Done done);
   // A standby that was told so leaves the next turn to others, for some seconds or until one has it.
   void BecomeStandby(Done done);
@@ -100,6 +99,8 @@ class HaRole {
   // the journal confirms the turn in which it was asked; never when that turn ends before.
   void WhenConfirmed(std::function<void()> work);
 
+  // A NameNode is active in `epoch`. To be called on the executor.
+  void HearOfActive(uint64_t epoch) { candidacy_.NoteActive(deps_.clock->Now(), epoch); }
   // A DataNode has obeyed a higher epoch than ours.
   void HearOfEpoch(uint64_t known);
 
@@ -112,6 +113,9 @@ class HaRole {
     kLeaving,
   };
 
+  // All of CheckReady but the journals: whoever misses those cannot win, and so may always ask.
+  Status CheckCanServe() const;
+
   // All of these run on the executor.
   void Ask(Done done);
   void TakeEpoch();
@@ -121,14 +125,13 @@ class HaRole {
   void StayStandby(const Status& why);
   void Follow();
   void Leave(Done done);
-  void LeaveNextTurnToOthers();
   void EndTurn();
   void AnswerAll(const Status& status);
   // From time to time: what is to change by itself?
   void Look();
   void LookAfterTurn();
   void LookAfterLeaving();
-  bool SomebodyElseShouldLead();
+  void LookAfterCandidacy();
 
   const Dependencies deps_;
   std::atomic<Phase> phase_{Phase::kStandby};
@@ -139,14 +142,11 @@ class HaRole {
   TimerHandle timer_;
 
   // The executor's alone.
-  std::vector<Done> waiting_;     // for the step under way
-  bool warned_ = false;           // that the journal does not confirm us
-  bool paused_ = false;           // the follower
-  bool asking_ = false;           // whether somebody else is active
-  TimePoint active_seen_;         // or when we started
-  TimePoint no_candidate_until_;  // told to be a standby, unless another one writes
-  TxId resigned_at_;              // the last edit then
-  std::string last_trouble_;      // logged
+  std::vector<Done> waiting_;  // for the step under way
+  bool warned_ = false;        // that the journal does not confirm us
+  bool paused_ = false;        // the follower
+  Candidacy candidacy_;
+  std::string last_trouble_;  // logged
 
   WorkGuard guard_;  // last
 };

@@ -149,7 +149,9 @@ TEST_F(HaRoleTest, WhoeverIsShutOutHearsItWithItsNextEditAndAnswersNothing) {
 }
 
 TEST_F(HaRoleTest, WithoutItsJournalAStandbyStaysOneAndFollowsOnceItIsBack) {
+  b_.CatchUp();
   b_.shared_journal_->CutOff(true);
+  EXPECT_THAT(b_.role_->CheckReady(), MessageContains("no majority"));
   EXPECT_THAT(b_.BecomeActive(), HasReason(Reason::kServiceFailed));
   EXPECT_EQ(b_.role_->state(), RoleState::kStandby);
   b_.shared_journal_->CutOff(false);
@@ -217,6 +219,14 @@ TEST_F(HaRoleTest, OneThatTakesOverBeforeItsDatanodesHaveReportedHasReadersAskAg
   EXPECT_THAT(b_.ns_->GetBlockLocations(b_.Super(), "/f", 0, 1), HasReason(Reason::kRetriable));
   b_.AddDatanode("dn1");  // without the replica: now it is known to be lost
   EXPECT_OK(b_.ns_->GetBlockLocations(b_.Super(), "/f", 0, 1));
+}
+
+TEST_F(HaRoleTest, AForcedExitFromSafeModeSucceedsAtBothThoughIdsWereSkipped) {
+  ASSERT_OK(a_.ns_->SkipIds("a test"));
+  a_.Settle();
+  b_.CatchUp();
+  EXPECT_OK(b_.ns_->SetSafeMode(b_.Super(), SafeModeAction::kForceExit));
+  EXPECT_OK(a_.ns_->SetSafeMode(a_.Super(), SafeModeAction::kForceExit));
 }
 
 TEST_F(HaRoleTest, RolesChangeToAndFro) {

@@ -62,7 +62,10 @@ void LogFollower::Read(std::function<void(StatusOr<LoggedEdits>)> next) {
 
 bool LogFollower::Apply(const LoggedEdits& edits) {
   const Status applied = deps_.namesystem->Follow(edits);
-  if (applied.ok()) return true;
+  if (applied.ok()) {
+    if (!edits.empty()) deps_.on_edits(edits.epoch());
+    return true;
+  }
   // No image helps a program that is too old for the log.
   const bool too_old = applied.reason() == Reason::kIncorrectVersion;
   too_old ? deps_.on_needs_operator(applied) : deps_.on_needs_image(applied);

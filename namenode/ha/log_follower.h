@@ -29,6 +29,8 @@ class LogFollower {
     const Clock* clock = nullptr;
     Timer* timer = nullptr;
     Executor* executor = nullptr;
+    // Edits were applied, the last of which was written in `epoch`.
+    std::function<void(uint64_t epoch)> on_edits;
     // The end of the log was reached, for the first time since Start.
     std::function<void()> on_end_reached;
     // Both as in HaRole::Dependencies.

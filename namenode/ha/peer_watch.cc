@@ -35,7 +35,8 @@ Standing PeerWatch::Own() const {
           .imaged = counts.checkpoint_txid,
           .live_datanodes = namesystem.live_datanodes(),
           .feature_level = kFeatureLevel,
-          .manual_safe_mode = namesystem.InManualSafeMode()};
+          .manual_safe_mode = namesystem.InManualSafeMode(),
+          .unready = !deps_.role->CheckReady().ok()};
 }
 
 void PeerWatch::Look() {
@@ -65,14 +66,15 @@ void PeerWatch::Take(Peer* peer, const StatusOr<Standing>& answer) {
   }
   peer->asked = false;
   peer->standing = *answer;
+  if (answer->leads) deps_.role->HearOfActive(answer->epoch);
   // From then on the operator's commands reach us as they reach the active.
   if (answer->leads && !std::exchange(knew_an_active_, true) && answer->manual_safe_mode) {
     LOG_INFO("safe mode entered, as the active NameNode is in it");
     deps_.namesystem->EnterSafeMode();
   }
   const int ours = deps_.namesystem->live_datanodes();
-  const bool far_more =
-      deps_.role->state() == RoleState::kActive && answer->live_datanodes > 2 * ours;
+  const bool far_more = deps_.role->state() == RoleState::kActive && !answer->unready &&
+                        answer->live_datanodes > 2 * ours;
   peer->hears_far_more = far_more ? peer->hears_far_more + 1 : 0;
   if (peer->hears_far_more < kAnswersBeforeHandOver) return;
   LOG_WARN("a standby hears {} DataNodes, we hear {}: it is to take over", answer->live_datanodes,

@@ -2,11 +2,11 @@
 //
 //   - Edits may go once the images of two NameNodes hold them. A third that lags fetches an image.
 //   - The log's feature level rises when every NameNode says that it reads the higher one.
-//   - An active that hears far fewer DataNodes than a standby, for some seconds, hands over.
+//   - An active that hears far fewer DataNodes than a ready standby, for some seconds, hands over.
 //   - A NameNode that starts enters safe mode when the operator has put the active one into it.
 //
 // Owns:    a place in the timer. Borrows the rest; it outlives this.
-// Threads: thread-safe. It decides on the executor, which has one thread.
+// Threads: thread-safe. It decides on the role's executor, which has one thread.
 // Life:    Start, once the role is started -> Stop (or the destructor).
 // Fails:   never. A NameNode that does not answer, or is of another cluster, agrees to nothing.
 #pragma once

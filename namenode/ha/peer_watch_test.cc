@@ -69,7 +69,12 @@ TEST_F(PeerWatchTest, AStandbyStopsAtAHigherLevelAndAtACheckedEditThatDoesNotApp
 
 TEST_F(PeerWatchTest, AnActiveThatHearsFarFewerDatanodesHandsOverThoughAThirdNamenodeIsDead) {
   Start(/*active=*/true);
+  own_.AddDatanode("silent1");
+  own_.AddDatanode("silent2");
   first_->live_datanodes = 3;
+  first_->unready = true;
+  PassSeconds(12);
+  first_->unready = false;
   PassSeconds(2);
   EXPECT_EQ(own_.role_->state(), RoleState::kActive);
   PassSeconds(6);

@@ -31,7 +31,7 @@ void StandbyCalls::Wait(Go go) {
     MutexLock lock(mu_);
     calls_.push_back({next_number_++, clock_->Now() + kHoldLimit, std::move(go)});
   }
-  Look();
+  guard_.Wrap([this] { Look(); })();  // Answers still come here while the NameNode stops.
 }
 
 void StandbyCalls::RunAll() {

@@ -22,6 +22,7 @@ void Election::Stand(uint64_t above, Done done, Outbox* out) {
 }
 
 void Election::Hurry(Outbox* out) {
+  give_up_at_ = clock_->Now() + options_.patience;
   if (phase_ == Phase::kWaiting || phase_ == Phase::kAsking) Ask(out);
 }
 
@@ -33,6 +34,11 @@ void Election::Tick(Outbox* out) {
   const TimePoint now = clock_->Now();
   if (has_votes() && now >= LeaseUntil()) Lapse(out);
   if (standing() && now >= phase_until_) phase_ == Phase::kWaiting ? Ask(out) : Fail(out);
+  // Between candidacies the roster would keep a full disk or a silence that is long over.
+  if (turn_ > 0 && !has_turn() && !standing() && now >= phase_until_) {
+    phase_until_ = now + options_.round;
+    for (size_t i = 0; i < voters_.size(); ++i) Call(i, {.kind = Kind::kAsk}, {}, out);
+  }
 }
 
 void Election::Call(size_t i, JournalRequest request, SentCall sent, Outbox* out) {

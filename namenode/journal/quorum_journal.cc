@@ -201,6 +201,11 @@ JournalObstacle QuorumJournal::obstacle() const {
   return reader_.met_purged() ? JournalObstacle::kEditsPurged : JournalObstacle::kPassing;
 }
 
+bool QuorumJournal::reachable() const {
+  MutexLock lock(mu_);
+  return roster_.MajorityAnswers();
+}
+
 bool QuorumJournal::low_on_room() const {
   MutexLock lock(mu_);
   const auto low = std::ranges::count_if(roster_.members(), [](const auto& member) {

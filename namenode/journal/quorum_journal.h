@@ -62,6 +62,7 @@ class QuorumJournal final : public Journal {
   void Append(JournalBatch batch, std::function<void(Status)> done) override EXCLUDES(mu_);
   void PurgeUpTo(TxId last) override EXCLUDES(mu_);
   JournalObstacle obstacle() const override EXCLUDES(mu_);
+  bool reachable() const override EXCLUDES(mu_);
   // A majority is.
   bool low_on_room() const override EXCLUDES(mu_);
 

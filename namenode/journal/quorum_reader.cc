@@ -23,7 +23,7 @@ StatusOr<LoggedEdits> Unpack(const JournalEdits& edits, TxId after) {
     if (!TakeFrame(&frames, &frame) || frame.number != static_cast<uint64_t>(next)) {
       return UnavailableError("it answers what are no edits");
     }
-    logged.Add(frame.payload);
+    logged.Add(frame.payload, frame.epoch);
   }
   if (edits.reaches_end) logged.MarkEnd();
   return logged;

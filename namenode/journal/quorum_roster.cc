@@ -66,7 +66,10 @@ QuorumRoster::Heard QuorumRoster::Hear(size_t i, const SentCall& sent,
   const bool foreign = answer.ok() && answer->verdict == JournalVerdict::kForeign;
   foreign_->Note(member.peer->name(), foreign ? answer->detail : "");
   // What a journal of another cluster has promised, and to whom, is nothing to us.
-  if (!answer.ok() || foreign) return Heard::kNothing;
+  if (!answer.ok() || foreign) {
+    member.failed = std::max(member.failed, sent.number);
+    return Heard::kNothing;
+  }
   const JournalState& state = answer->state;
   const bool replaced = member.known && state.member != member.state.member;
   // Who answers what was asked after we knew another one is the newer of the two.
@@ -87,6 +90,15 @@ QuorumRoster::Heard QuorumRoster::Hear(size_t i, const SentCall& sent,
 
 void QuorumRoster::NoteTrouble(size_t i, const StatusOr<JournalAnswer>& answer) {
   members_[i].trouble = answer.ok() ? Refusal(*answer) : answer.status().message();
+}
+
+bool QuorumRoster::MajorityAnswers() const {
+  size_t answering = 0;
+  for (size_t i = 0; i < size(); ++i) {
+    const Member& member = members_[i];
+    if (member.failed <= member.told_state && (!member.known || Counts(i))) ++answering;
+  }
+  return answering >= majority();
 }
 
 // Two addresses that lead to one directory count once. With more or fewer addresses than members

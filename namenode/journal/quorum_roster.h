@@ -42,6 +42,7 @@ class QuorumRoster {
     JournalState state;           // the newest it has told
     int64_t told_state = 0;       // number of the call that it answered with it
     int64_t learnt = 0;           // calls after this one reach the directory that we know
+    int64_t failed = 0;           // number of the newest call that it has not answered
     std::string trouble;          // why it does not take part; empty: it does
   };
   enum class Heard : uint8_t {
@@ -70,6 +71,8 @@ class QuorumRoster {
   // `told` is its state when it gave its vote.
   bool Counts(size_t i, const JournalState& told) const;
   bool Counts(size_t i) const { return Counts(i, members_[i].state); }
+  // Whether a majority is left beside those that were silent last, or are known not to count.
+  bool MajorityAnswers() const;
   // Makes a membership in which the directory of journal `i` has the place of one that is lost.
   void ReplaceLost(size_t i, uint64_t epoch);
 

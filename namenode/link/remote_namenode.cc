@@ -26,6 +26,7 @@ StatusOr<std::string> PackStanding(const Standing& standing) {
   out.set_live_datanodes(standing.live_datanodes);
   out.set_feature_level(standing.feature_level);
   out.set_manual_safe_mode(standing.manual_safe_mode);
+  out.set_unready(standing.unready);
   return PackMessage(out);
 }
 
@@ -40,7 +41,8 @@ StatusOr<Standing> UnpackStanding(const StatusOr<std::string>& answer) {
                   .imaged = TxId(in.imaged()),
                   .live_datanodes = in.live_datanodes(),
                   .feature_level = in.feature_level(),
-                  .manual_safe_mode = in.manual_safe_mode()};
+                  .manual_safe_mode = in.manual_safe_mode(),
+                  .unready = in.unready()};
 }
 
 Status AnswerBeginAgain(const NamenodeAnswers& answers, const std::string& request) {

@@ -224,7 +224,11 @@ class Namesystem {
   bool InSafeMode() const { return LowOnRoom() || blocks_->InSafeMode(); }
   bool InManualSafeMode() const { return blocks_->InManualSafeMode(); }
   void EnterSafeMode();
-  int live_datanodes() const { return datanodes_->Counts().live; }
+  // Leaves out the stale ones, which count as alive for half a minute of silence.
+  int live_datanodes() const {
+    const DatanodeCounts counts = datanodes_->Counts();
+    return counts.live - counts.stale;
+  }
   // Whether edits find no room, as the journal says or the last look at the disk. A shared log lies
   // elsewhere: then our own disk only decides about checkpoints.
   bool LowOnRoom() const {

@@ -51,6 +51,8 @@ Status Namesystem::Follow(const LoggedEdits& edits) {
 }
 
 void Namesystem::BeginTurn(uint64_t epoch, std::function<void()> begun) {
+  // Nobody has told us when they were renewed, and they may expire as soon as we may append.
+  leases_->RenewAll();
   TxId first;
   {
     WriterLock lock(mu_);
@@ -60,7 +62,6 @@ void Namesystem::BeginTurn(uint64_t epoch, std::function<void()> begun) {
     LogNothing();
     first = edit_log_->last_appended();
   }
-  leases_->RenewAll();  // nobody has told us when they were renewed
   RememberDatanodes();
   edit_log_->WhenSynced(first, std::move(begun));
 }

@@ -249,8 +249,6 @@ class NamenodeServer::Parts final : public LogGate {
     for (const Nameservice::Namenode& other : options_.nameservice.others) {
       others.push_back(other.rpc);
     }
-    gate_ = std::make_unique<AnswerGate>(namesystem_.get(),
-                                         [this] { return MayAnswer(role_->state()); });
     others_ = std::make_unique<OtherNamenodes>(others, options_.namesystem.fs_owner);
     role_ = std::make_unique<HaRole>(HaRole::Dependencies{
         .journal = journal_.get(),
@@ -261,11 +259,12 @@ class NamenodeServer::Parts final : public LogGate {
         .executor = &role_pool_,
         .newest_epoch_known = [this] { return link_->newest_epoch_known(); },
         .announce_turn = [this](uint64_t epoch) { link_->BeginTurn(epoch); },
-        .on_unconfirmed = [this] { gate_->RefuseAll(); },
+        .on_unconfirmed = [this] { gate_->DoubtAll(); },
         .on_needs_image = FatalOr(BeginAgainWithAnothersImage),
         .on_needs_operator = FatalOr(EndProcess),
         .ask_others =
             [this](std::function<void(bool)> answer) { others_->AskActive(std::move(answer)); }});
+    gate_ = std::make_unique<AnswerGate>(namesystem_.get(), role_.get());
   }
 
   // A copy is older than what DataNodes have, most likely. Where it is not, ids are skipped and

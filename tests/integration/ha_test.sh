@@ -43,6 +43,16 @@ hand_over() { eventually 20 tusk haadmin -failover "$(other "$first")" "$first";
 under_load "the active hands over" hand_over
 is_active "$first" || fail "-failover has not made $first active"
 
+# With one JournalNode a standby still reads the log, but could not take it over.
+journals=("$(pid_of journalnode-jn1)" "$(pid_of journalnode-jn2)")
+kill -STOP "${journals[@]}"
+sleep $((2 + slowdown)) # Its calls to them have run out by then; an earlier -failover would be carried out.
+expect_failure tusk haadmin -failover "$first" "$(other "$first")"
+kill -CONT "${journals[@]}"
+expect_contains "$failure" "reaches no majority of the JournalNodes"
+eventually 20 active
+first=$(active)
+
 frozen=$(pid_of "namenode-$first")
 freeze() { kill -STOP "$frozen"; eventually 10 is_active "$(other "$first")"; }
 under_load "the active stands still" freeze

@@ -126,8 +126,6 @@ void SimNamenode::Start() {
                      return DiskSpace{int64_t{1} << 40,
                                       world_->now() < full_until_ ? 0 : int64_t{1} << 40};
                    }});
-  life.gate = std::make_unique<namenode::AnswerGate>(
-      life.namesystem.get(), [this] { return namenode::MayAnswer(life_->role->state()); });
   const auto stuck = [this](const Status& why) {
     run_->Violated(name_ + " cannot go on: " + why.message());
   };
@@ -140,7 +138,7 @@ void SimNamenode::Start() {
                            .executor = &life.executor,
                            .newest_epoch_known = [this] { return newest_epoch_known_; },
                            .announce_turn = [this](uint64_t epoch) { BeginTurn(epoch); },
-                           .on_unconfirmed = [this] { life_->gate->RefuseAll(); },
+                           .on_unconfirmed = [this] { life_->gate->DoubtAll(); },
                            .on_needs_image = stuck,
                            .on_needs_operator = stuck,
                            .ask_others =
@@ -149,6 +147,7 @@ void SimNamenode::Start() {
                                    answer(other.ok() && other->leads);
                                  });
                                }});
+  life.gate = std::make_unique<namenode::AnswerGate>(life.namesystem.get(), life.role.get());
   life.peers = std::make_unique<namenode::PeerWatch>(namenode::PeerWatch::Dependencies{
       .others = {[this](const auto& answer) { AskOther(answer); }},
       .role = life.role.get(),

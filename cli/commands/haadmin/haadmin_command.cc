@@ -154,6 +154,18 @@ Status ChangeOver(Namenodes* namenodes, const Words& words) {
   ASSIGN_OR_RETURN(HaServiceStub from, namenodes->Find(words.ids[0], kGracefulLimit));
   ASSIGN_OR_RETURN(HaServiceStub to, namenodes->Find(words.ids[1], kActivateLimit));
   RETURN_IF_ERROR(CheckCanTakeOver(&to, words));
+  // Further standbys would compete for the turn.
+  for (const std::string& id : namenodes->ids()) {
+    if (id == words.ids[0] || id == words.ids[1]) continue;
+    ASSIGN_OR_RETURN(HaServiceStub other, namenodes->Find(id, kGracefulLimit));
+    const auto status = other.GetServiceStatus();
+    if (!status.ok()) continue;
+    if (status->state == HaServiceState::kActive) {
+      return FailedPreconditionError(id + " is active, not " + words.ids[0] +
+                                     ": fail over from it");
+    }
+    IgnoreError(other.TransitionToStandby(words.force_manual), "a dead one does not compete");
+  }
   const Status left = from.TransitionToStandby(words.force_manual);
   if (!left.ok()) {  // it is dead or hangs; the edit log takes nothing from it any more
     std::fprintf(stderr, "%s did not become standby, it is shut out of the edit log: %s\n",

@@ -62,6 +62,7 @@ class QuorumClient final : public Journal {
   bool HoldsLease() const override;
   void GiveUp() override;
   JournalObstacle obstacle() const override { return quorum_->obstacle(); }
+  bool reachable() const override { return quorum_->reachable(); }
   void Hurry() override { quorum_->Hurry(); }
   bool turns_last() const override { return true; }
 

@@ -41,7 +41,10 @@ StatusOr<bool> Namesystem::SetSafeMode(const Caller& caller, SafeModeAction acti
       blocks_->LeaveSafeMode();
       LOG_INFO("safe mode left by={}", caller.user.name);
       leases_->RenewAll();
-      if (action == SafeModeAction::kForceExit) RETURN_IF_ERROR(ReleaseReplicas());
+      // A standby is told too, and finds the release in the log.
+      if (action == SafeModeAction::kForceExit && may_append()) {
+        RETURN_IF_ERROR(ReleaseReplicas());
+      }
       break;
   }
   return InSafeMode();

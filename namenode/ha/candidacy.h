@@ -1,0 +1,39 @@
+// Whether a standby asks the journal for a turn without being told to.
+//
+// Threads: not thread-safe; it belongs to the executor of the HaRole.
+#pragma once
+
+#include <cstdint>
+
+#include "common/base/clock.h"
+
+namespace tusk::namenode {
+
+class Candidacy {
+ public:
+  // For so long the turn is left to NameNodes that are better suited. Then we are better than nobody.
+  static constexpr Duration kPatience = std::chrono::seconds(10);
+
+  // Some NameNode is active in `epoch`. At a start, when nothing is known, that is assumed of epoch 0.
+  void NoteActive(TimePoint now, uint64_t epoch) {
+    active_seen_ = now;
+    if (epoch <= newest_epoch_) return;
+    newest_epoch_ = epoch;
+    abstains_until_ = TimePoint();
+  }
+
+  // Leaves the next turn to the others.
+  void Abstain(TimePoint now) { abstains_until_ = now + kPatience; }
+
+  // `can_serve` says whether we know enough of the DataNodes to answer clients.
+  bool Stands(TimePoint now, bool can_serve) const {
+    return now >= abstains_until_ && (can_serve || now >= active_seen_ + kPatience);
+  }
+
+ private:
+  uint64_t newest_epoch_ = 0;
+  TimePoint active_seen_;
+  TimePoint abstains_until_;
+};
+
+}  // namespace tusk::namenode
