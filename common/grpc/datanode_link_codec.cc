@@ -111,6 +111,7 @@ struct PutUp {
       e->set_type(static_cast<uint32_t>(event.type));
       if (event.type == ReplicaEventType::kEpochTaken) {
         e->set_epoch(event.epoch);
+        for (const Block& block : event.still_bad) Put(block, e->add_still_bad());
         continue;
       }
       Put(event.block, e->mutable_block());
@@ -133,6 +134,7 @@ struct PutUp {
       out->add_states(static_cast<uint32_t>(replica.state));
     }
     for (const std::string& uuid : in.all_storage_uuids) out->add_all_storage_uuids(uuid);
+    for (const Block& block : in.still_bad) Put(block, out->add_still_bad());
   }
   void operator()(const BadReplica& in) const {
     auto* out = up->mutable_bad_replica();
@@ -197,6 +199,7 @@ StatusOr<DatanodeMessage> GetEvents(const proto::LinkReplicaEvents& in) {
                           .delete_hint = event.delete_hint(),
                           .repaired = event.repaired(),
                           .epoch = event.epoch()});
+    for (const auto& block : event.still_bad()) out.events.back().still_bad.push_back(Get(block));
   }
   return DatanodeMessage(std::move(out));
 }
@@ -225,6 +228,7 @@ StatusOr<DatanodeMessage> GetReportChunk(const proto::LinkBlockReportChunk& in) 
          .state = static_cast<ReplicaState>(in.states(i))});
   }
   out.all_storage_uuids = Strings(in.all_storage_uuids());
+  for (const auto& block : in.still_bad()) out.still_bad.push_back(Get(block));
   return DatanodeMessage(std::move(out));
 }
 
@@ -256,6 +260,7 @@ struct PutWork {
   }
   void operator()(const InvalidateBlocks& in) const {
     auto* out = command->mutable_invalidate();
+    out->set_first_unread(in.first_unread);
     out->set_pool_id(in.pool_id);
     for (const Block& block : in.blocks) Put(block, out->add_blocks());
   }
@@ -343,7 +348,8 @@ StatusOr<NamenodeMessage> GetCommand(const proto::LinkCommand& in) {
       break;
     }
     case proto::LinkCommand::kInvalidate: {
-      InvalidateBlocks blocks{.pool_id = in.invalidate().pool_id()};
+      InvalidateBlocks blocks{.pool_id = in.invalidate().pool_id(),
+                              .first_unread = in.invalidate().first_unread()};
       for (const auto& block : in.invalidate().blocks()) blocks.blocks.push_back(Get(block));
       out.work = std::move(blocks);
       break;

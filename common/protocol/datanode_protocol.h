@@ -69,6 +69,9 @@ struct ReplicaEvent {
   // Of kReceived: it was said to have bad bytes, and all of them have just been found right.
   bool repaired = false;
   uint64_t epoch = 0;  // of kEpochTaken, which has neither block nor storage
+  // Of kEpochTaken: the replicas here that were found bad and still are. A NameNode that had missed
+  // that might keep one of them and delete a good one.
+  std::vector<Block> still_bad;
 };
 
 struct ReplicaEvents {
@@ -90,6 +93,7 @@ struct BlockReportChunk {
   std::string storage_uuid;
   std::vector<ReportedReplica> replicas;
   std::vector<std::string> all_storage_uuids;  // with `last`: every storage the report covered
+  std::vector<Block> still_bad;                // with `last`: as in ReplicaEvent
 };
 
 // A replica whose checksum failed, or that cannot be read, on this DataNode or on another.
@@ -155,6 +159,9 @@ struct TransferBlock {  // copy this finalized replica to the targets (a pipelin
 struct InvalidateBlocks {  // delete these replicas, of this or an older generation stamp only
   std::string pool_id;
   std::vector<Block> blocks;
+  // The first event of this DataNode that the NameNode had not read; 0: not told. A deletion from
+  // there on answers the order, so a copy that has arrived since must stay.
+  uint64_t first_unread = 0;
 };
 
 struct RecoverBlock {  // be the primary of this block's recovery

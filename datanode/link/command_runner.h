@@ -1,25 +1,16 @@
-// Does what the NameNode orders that counts: the one with the highest epoch we have ever heard of.
-//
-//   a higher epoch -> older orders are dropped -> it is kept on the volumes
-//                  -> what was under way has ended -> epoch_taken (the mark in the event log)
-//                  -> its own orders are done
-//
-// What is ordered in the new epoch meanwhile waits. Orders of a lower epoch are ignored: their
-// NameNode has been deposed, or is a standby. After a start the highest epoch is the one that the
-// volumes kept, and it is taken anew when its NameNode appears.
+// Carries out the orders of NameNodes that the EpochGate lets through: copies, repairs, deletions and
+// block recoveries.
 //
 // Threads: thread-safe; nothing here waits: the work runs on the executors of its parts.
 // Life:    Stop waits for recoveries under way.
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <functional>
-#include <memory>
 
 #include "common/concurrent/executor.h"
-#include "common/concurrent/mutex.h"
 #include "common/protocol/datanode_protocol.h"
+#include "datanode/link/epoch_gate.h"
 #include "datanode/recovery/block_copy.h"
 #include "datanode/recovery/replica_recovery.h"
 #include "datanode/storage/replica_store.h"
@@ -44,41 +35,23 @@ class CommandRunner {
   explicit CommandRunner(Deps deps);
   ~CommandRunner() { Stop(); }
 
-  // A NameNode serves in `epoch`. False when a higher one is known: it will be ignored.
-  bool NoteEpoch(uint64_t epoch) EXCLUDES(mu_);
-  // The highest that is known; 0: none.
-  uint64_t epoch() const EXCLUDES(mu_);
+  // These three are the EpochGate's.
+  bool NoteEpoch(uint64_t epoch) { return gate_.NoteEpoch(epoch); }
+  uint64_t epoch() const { return gate_.epoch(); }
+  bool Run(const NamenodeCommand& command) { return gate_.Run(command); }
 
-  // False when too many orders wait for their epoch to be taken. The NameNode has to repeat this
-  // one, which it does after a new registration.
-  bool Run(const NamenodeCommand& command) EXCLUDES(mu_);
-  void Stop() { guard_->Stop(); }
+  void Stop() {
+    gate_.Stop();
+    guard_.Stop();
+  }
 
  private:
-  enum class Stage : uint8_t {
-    kHeardOf,  // nothing is done about it yet
-    kStoring,  // the volumes are writing it
-    kStored,   // it waits until the orders of older epochs have ended
-    kMarking,
-    kTaken,
-  };
-
-  void Stored(uint64_t epoch, const Status& status) EXCLUDES(mu_);
-  void OlderEnded() EXCLUDES(mu_);
-  void TakeWhenSettled() EXCLUDES(mu_);
   void Do(const NamenodeCommand& command, const EpochOrdersPtr& orders);
   void Recover(const RecoverBlock& command, const EpochOrdersPtr& orders);
 
   const Deps deps_;
-  mutable Mutex mu_;
-  uint64_t epoch_ GUARDED_BY(mu_);
-  Stage stage_ GUARDED_BY(mu_) = Stage::kHeardOf;
-  // Of the epoch taken last; those of `epoch_` once that is taken.
-  std::shared_ptr<EpochOrders> orders_ GUARDED_BY(mu_);
-  int ending_ GUARDED_BY(mu_) = 0;                       // dropped orders that are not at their end
-  std::deque<NamenodeCommand> waiting_ GUARDED_BY(mu_);  // all of `epoch_`
-  uint64_t ignored_ GUARDED_BY(mu_) = 0;  // the epoch that was last logged as ignored
-  const std::shared_ptr<WorkGuard> guard_ = std::make_shared<WorkGuard>();  // calls back outlive us
+  EpochGate gate_;
+  WorkGuard guard_;  // last
 };
 
 }  // namespace tusk::datanode

@@ -7,6 +7,7 @@ namespace tusk::datanode {
 namespace {
 
 constexpr size_t kMaxBad = 10'000;
+constexpr size_t kDeletionsRemembered = 50'000;  // at least; twice as many take 4 MB
 // Of NameNodes from before epochs were kept. They do not know the mark, and need none.
 constexpr uint64_t kEpochWithoutMark = 1;
 
@@ -27,7 +28,12 @@ void EventLog::OnDeleted(const Block& block, const std::string& storage_id) {
   AddReplicaEvent(ReplicaEventType::kDeleted, block, storage_id);
 }
 void EventLog::OnBadReplica(const Block& block, const std::string& storage_id) {
-  AddBad({block, "", storage_id});
+  const BadReplica bad{block, "", storage_id};
+  {
+    MutexLock lock(mu_);
+    if (own_bad_.size() < kMaxBad) own_bad_[block.id] = bad;
+  }
+  AddBad(bad);
 }
 
 void EventLog::AddReplicaEvent(ReplicaEventType type, const Block& block,
@@ -67,6 +73,11 @@ void EventLog::Add(ReplicaEvent event) {
     // heartbeat.
     if (event.type != ReplicaEventType::kReceiving) listeners = ListenersLocked();
     event.number = ++last_;
+    if (event.type == ReplicaEventType::kEpochTaken) {
+      event.still_bad = StillBadLocked();
+    } else {
+      RememberLocked(event);
+    }
     events_.push_back(std::move(event));
     TrimLocked();
   }
@@ -101,6 +112,26 @@ std::vector<std::function<void()>> EventLog::ListenersLocked() const {
 
 // ---- what is kept ------------------------------------------------------------------------------
 
+void EventLog::RememberLocked(const ReplicaEvent& event) {
+  const bool deleted = event.type == ReplicaEventType::kDeleted;
+  if (deleted) {
+    if (deleted_[0].size() >= kDeletionsRemembered) deleted_[1] = std::exchange(deleted_[0], {});
+    deleted_[0][event.block.id] = event.number;
+  }
+  const auto bad = own_bad_.find(event.block.id);
+  if (bad == own_bad_.end()) return;
+  // The replicas of a volume that fails go without an event, and a copy may come to another.
+  if (deleted || event.repaired || event.storage_uuid != bad->second.storage_uuid) {
+    own_bad_.erase(bad);
+  }
+}
+
+std::vector<Block> EventLog::StillBadLocked() const {
+  std::vector<Block> blocks;
+  for (const auto& [id, bad] : own_bad_) blocks.push_back(bad.block);
+  return blocks;
+}
+
 void EventLog::TrimLocked() {
   uint64_t taken_by_all = last_;
   uint64_t taken_by_connected = last_;
@@ -117,6 +148,17 @@ void EventLog::TrimLocked() {
            oldest.number <= taken_by_connected;
   };
   while (!events_.empty() && may_go(events_.front())) events_.pop_front();
+}
+
+bool EventLog::HasAnswered(BlockId block, uint64_t first_unread) const {
+  if (first_unread == 0) return false;
+  MutexLock lock(mu_);
+  for (const auto& table : deleted_) {
+    if (const auto found = table.find(block); found != table.end()) {
+      return found->second >= first_unread;
+    }
+  }
+  return false;
 }
 
 uint64_t EventLog::last_number() const {
@@ -170,6 +212,11 @@ void EventReader::Taken(uint64_t up_to) {
 bool EventReader::HasAllAfter(uint64_t number) const {
   MutexLock lock(log_->mu_);
   return number >= log_->last_ - log_->events_.size();
+}
+
+std::vector<Block> EventReader::StillBad() const {
+  MutexLock lock(log_->mu_);
+  return log_->StillBadLocked();
 }
 
 bool EventReader::NextBad(BadReplica* bad) const {

@@ -13,7 +13,9 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "common/concurrent/mutex.h"
@@ -32,6 +34,7 @@ class EventLog final : public ReplicaListener {
   void OnRepaired(const Block& block, const std::string& storage_id) override;
   void OnDeleted(const Block& block, const std::string& storage_id) override;
   void OnBadReplica(const Block& block, const std::string& storage_id) override;
+  bool HasAnswered(BlockId block, uint64_t first_unread) const override EXCLUDES(mu_);
   // A replica of another DataNode.
   void AddBad(const BadReplica& bad) EXCLUDES(mu_);
 
@@ -57,6 +60,8 @@ class EventLog final : public ReplicaListener {
   void Add(ReplicaEvent event) EXCLUDES(mu_);
   void AddReplicaEvent(ReplicaEventType type, const Block& block, const std::string& storage_id,
                        bool repaired = false);
+  void RememberLocked(const ReplicaEvent& event) REQUIRES(mu_);
+  std::vector<Block> StillBadLocked() const REQUIRES(mu_);
   void TrimLocked() REQUIRES(mu_);
   // To be called without the lock.
   std::vector<std::function<void()>> ListenersLocked() const REQUIRES(mu_);
@@ -68,7 +73,10 @@ class EventLog final : public ReplicaListener {
   uint64_t last_ GUARDED_BY(mu_) = 0;
   uint64_t marked_epoch_ GUARDED_BY(mu_) = 0;        // the newest there is a mark of
   std::deque<ReplicaEvent> events_ GUARDED_BY(mu_);  // consecutive, up to last_
-  std::vector<Place*> places_ GUARDED_BY(mu_);       // in their readers
+  // The number of each block's last deletion. When the first table is full, it replaces the second.
+  std::unordered_map<BlockId, uint64_t> deleted_[2] GUARDED_BY(mu_);
+  std::map<BlockId, BadReplica> own_bad_ GUARDED_BY(mu_);
+  std::vector<Place*> places_ GUARDED_BY(mu_);  // in their readers
 };
 
 // How far one NameNode has read the log.
@@ -93,6 +101,8 @@ class EventReader {
   bool HasAllAfter(uint64_t number) const;
   void RepeatEpochTaken() { log_->RepeatEpochTaken(); }
 
+  // Our own bad replicas that are neither repaired nor deleted.
+  std::vector<Block> StillBad() const;
   // Bad replicas have no numbers: the oldest one not yet told, and that it was told.
   bool NextBad(BadReplica* bad) const;
   void PopBad();

@@ -91,6 +91,16 @@ TEST(EventLogTest, TheMarkOfAnEpochIsAnEventThatCanBeRepeated) {
   }
 }
 
+TEST(EventLogTest, AReplicaIsBadUntilItIsRepairedDeletedOrReplaced) {
+  EventLog log;
+  for (const int id : {1, 2, 3, 4}) log.OnBadReplica(TestBlockOf(id), "DS-1");
+  log.OnRepaired(TestBlockOf(1), "DS-1");
+  log.OnDeleted(TestBlockOf(2), "DS-1");
+  log.OnReceived(TestBlockOf(3), "DS-2");
+  log.OnReceived(TestBlockOf(4), "DS-1");
+  EXPECT_EQ(EventReader(&log).StillBad(), std::vector{TestBlockOf(4)});
+}
+
 TEST(EventLogTest, ABadReplicaIsToldOnceToEachNamenode) {
   EventLog log;
   EventReader first(&log);

@@ -263,6 +263,7 @@ void NamenodeLink::MakeFullReport(bool instead_of_events) {
     report_id = next_report_++;
   }
   std::deque<BlockReportChunk> chunks = MakeChunks(*deps_.store, report_id, at_event);
+  if (!chunks.empty()) chunks.back().still_bad = deps_.events->StillBad();
   {
     MutexLock lock(mu_);
     chunks_ = std::move(chunks);

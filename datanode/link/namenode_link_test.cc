@@ -249,6 +249,38 @@ TEST_F(NamenodeLinkTest, EachNamenodeHearsEverythingAndTheHighestEpochIsObeyed) 
   }
 }
 
+TEST_F(NamenodeLinkTest, AnOrderThatWasAnsweredSparesACopyThatHasComeSince) {
+  ASSERT_OK(store_->Join(TestNamespace()));
+  for (const int64_t id : {1, 2}) ASSERT_NO_FATAL_FAILURE(Put(id));
+  session_->link->Start();
+  session_->namenode.Hear<DatanodeRegistration>();
+  session_->namenode.Accept(0, true, /*epoch=*/5);
+  NamenodeCommand order = Delete(5, 1);
+  uint64_t& first_unread = std::get<InvalidateBlocks>(order.work).first_unread;
+  first_unread = events_.last_number() + 1;
+  session_->namenode.Say(order);
+  ASSERT_TRUE(EventuallyGone(1));
+  ASSERT_NO_FATAL_FAILURE(Put(1));
+  session_->namenode.Say(order);
+  session_->namenode.Say(Delete(5, 2));
+  ASSERT_TRUE(EventuallyGone(2));
+  EXPECT_OK(store_->Find(TestBlock(1, 1001)));
+  first_unread = events_.last_number() + 1;
+  session_->namenode.Say(order);
+  EXPECT_TRUE(EventuallyGone(1));
+}
+
+TEST_F(NamenodeLinkTest, ReportAndMarkNameTheReplicasThatAreStillBad) {
+  const std::vector bad = {TestBlock(1, 1001).block};
+  events_.OnBadReplica(bad[0], "DS-1");
+  session_->link->Start();
+  session_->namenode.Hear<DatanodeRegistration>();
+  session_->namenode.Accept(0, true, /*epoch=*/5);
+  EXPECT_EQ(session_->namenode.Hear<BlockReportChunk>().still_bad, bad);
+  EXPECT_TRUE(Eventually(10s, [&] { return deletions_.RunAll() > 0; }));
+  EXPECT_EQ(session_->namenode.Hear<ReplicaEvents>().events.at(0).still_bad, bad);
+}
+
 // The report stands at the mark's event or behind it: the NameNode would never see it.
 TEST_F(NamenodeLinkTest, AFullReportIsFollowedByTheMarkOfTheEpoch) {
   session_->link->Start();

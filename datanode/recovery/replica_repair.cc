@@ -33,7 +33,8 @@ Status RepairOwnReplica(
       ours.block.generation_stamp != order.block.block.generation_stamp) {
     return AbortedError("our replica is " + BlockName(ours.block) + " by now, or being written");
   }
-  if (ReadAgain(store, order.block).ok()) return Status::Ok();
+  const Status read = ReadAgain(store, order.block);
+  if (read.ok()) return read;
   Status status = UnavailableError("nobody has a good replica of " + BlockName(order.block));
   for (const DatanodeInfo& source : order.sources) {
     StatusOr<std::unique_ptr<ReplicaWriter>> copy =
@@ -43,6 +44,8 @@ Status RepairOwnReplica(
     LOG_INFO("bad replica not repaired from this source block={} source={} error={}",
              BlockName(order.block), source.id.XferAddr(), status);
   }
+  // If a client has found it, only the active NameNode knows so far.
+  if (read.code() == Code::kDataLoss) store->ReportBad(order.block, read);
   return status;
 }
 

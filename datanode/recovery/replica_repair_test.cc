@@ -9,7 +9,6 @@ namespace {
 
 using testing::Contains;
 using testing::ElementsAre;
-using testing::IsEmpty;
 
 // Another byte on the disk, in the middle of block 1.
 void Damage(const Node& node) {
@@ -75,7 +74,7 @@ TEST_F(ReplicaRepairTest, WithoutAGoodSourceOursStaysAndTheNamenodeIsTold) {
   copies.Stop();
   EXPECT_THAT(failed, ElementsAre(ours_.info.id.uuid));
   EXPECT_OK(ours_.store->OpenForRead(TestBlock(1, 1001)));
-  EXPECT_THAT(ours_.events(), IsEmpty());
+  EXPECT_THAT(ours_.events(), ElementsAre("bad blk_1_1001 2500000"));
 }
 
 }  // namespace

@@ -395,11 +395,13 @@ int64_t ReplicaStore::replica_count() const {
   return static_cast<int64_t>(replicas_.size());
 }
 
-void ReplicaStore::Invalidate(const std::vector<Block>& blocks, const EpochOrdersPtr& orders) {
+void ReplicaStore::Invalidate(const std::vector<Block>& blocks, const EpochOrdersPtr& orders,
+                              uint64_t first_unread) {
   for (const Block& block : blocks) {
     const ReplicaPtr replica = FindReplica(block.id);
-    ExecutorOf(replica == nullptr ? nullptr : replica->volume())
-        ->Post(guard_.Wrap([this, block, orders] { InvalidateOne(block, orders); }));
+    ExecutorOf(replica == nullptr ? nullptr : replica->volume())->Post(guard_.Wrap([=, this] {
+      InvalidateOne(block, orders, first_unread);
+    }));
   }
 }
 
@@ -461,13 +463,17 @@ Executor* ReplicaStore::ExecutorOf(const Volume* volume) const {
   return deps_.deletions[index % deps_.deletions.size()];
 }
 
-void ReplicaStore::InvalidateOne(const Block& block, const EpochOrdersPtr& orders) {
-  if (orders->dropped()) return;
+void ReplicaStore::InvalidateOne(const Block& block, const EpochOrdersPtr& orders,
+                                 uint64_t first_unread) {
+  // Asked before the claim, which would stop the writer of a new copy, and again after its wait.
+  const auto answered = [&] { return deps_.listener->HasAnswered(block.id, first_unread); };
+  if (orders->dropped() || answered()) return;
   StatusOr<Claim> claim = ClaimWithoutWriter(block.id);
   if (!claim.ok()) {
     LOG_WARN("replica not removed yet block={} error={}", BlockName(block), claim.status());
-    return Invalidate({block}, orders);
+    return Invalidate({block}, orders, first_unread);
   }
+  if (answered()) return;
   // The NameNode waits for an answer to each: until then it gives us no copy of the block.
   const ReplicaPtr replica = FindReplica(block.id);
   if (replica == nullptr) return deps_.listener->OnDeleted(block, "");

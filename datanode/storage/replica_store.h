@@ -204,7 +204,8 @@ class ReplicaStore {
   // ---- the NameNode -----------------------------------------------------------------------------
   // Removes these replicas in the background, unless ours has a newer generation stamp or the
   // orders are dropped before.
-  void Invalidate(const std::vector<Block>& blocks, const EpochOrdersPtr& orders);
+  void Invalidate(const std::vector<Block>& blocks, const EpochOrdersPtr& orders,
+                  uint64_t first_unread = 0);
   // The highest epoch that the volumes knew when they were opened; 0: none.
   uint64_t epoch_found() const;
   // Keeps the epoch on every volume that works, each on the thread of its disk, then calls `done`:
@@ -273,7 +274,7 @@ class ReplicaStore {
   bool ReconcileFound(Volume* volume, const FoundReplica& found);
   bool ReconcileMissing(Volume* volume, BlockId id);
   Status StoreEpochOn(Volume* volume, uint64_t epoch);
-  void InvalidateOne(const Block& block, const EpochOrdersPtr& orders);
+  void InvalidateOne(const Block& block, const EpochOrdersPtr& orders, uint64_t first_unread);
   void TellAgain(const Replica& replica);  // what the listener knows may be out of date
   void NoteDiskError(Volume* volume, const Status& status) EXCLUDES(mu_);
 

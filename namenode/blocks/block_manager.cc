@@ -111,7 +111,7 @@ void BlockManager::ApplyLocked(const BlockAdded& added, Due* /*due*/) {
   replicas_.Add(added.block, added.file, added.replication, BlockState::kUnderConstruction);
   SetExpectedLocked(added.block.id, added.pipeline);
   // Who reads the log has mostly heard of the replicas already, and would keep their room for ever.
-  if (!gives_orders_) return;
+  if (ReplaysLocked()) return;
   for (const ExpectedReplica& replica : replicas_.PipelineOf(added.block.id)->replicas) {
     datanodes_->Schedule(replica.node, added.block.id);
   }
@@ -162,7 +162,7 @@ void BlockManager::ApplyLocked(const BlockSynchronized& synchronized, Due* /*due
   pipeline.primary = kNoNode;
   SetExpectedLocked(synchronized.block.id, synchronized.replicas);
   // Only the active has just heard it from the DataNodes. For who reads the log it may be long ago.
-  if (!gives_orders_) return;
+  if (ReplaysLocked()) return;
   for (ExpectedReplica& replica : pipeline.replicas) {
     replica.reported = true;
     replica.state = ReplicaState::kFinalized;
@@ -265,7 +265,7 @@ void BlockManager::SetExpectedLocked(BlockId block, const std::vector<PipelineNo
   for (const ExpectedReplica& known : before) {
     if (pipeline->Of(known.node) != nullptr) continue;
     // Who reads the log may have heard already of a copy that was made long after this edit.
-    if (!gives_orders_ && known.finalized() &&
+    if (ReplaysLocked() && known.finalized() &&
         known.generation_stamp >= replicas_[replicas_.Find(block)].block.generation_stamp) {
       pipeline->replicas.push_back(known);
       continue;
@@ -296,7 +296,7 @@ void BlockManager::CommitLocked(RecordIndex index) {
     }
     awaited.push_back({replica.node, replica.storage});
   }
-  if (gives_orders_) work_.copies().Await(block.id, awaited, clock_->Now());
+  if (!ReplaysLocked()) work_.copies().Await(block.id, awaited, clock_->Now());
   for (const ExpectedReplica& replica : replicas) {
     if (!replica.reported || replica.storage == kNoIndex) continue;
     if (replica.generation_stamp < block.generation_stamp) {
@@ -335,7 +335,7 @@ void BlockManager::ReopenLocked(RecordIndex index) {
     if (mark != nullptr) {
       // An append that keeps the generation stamp may have been reported ahead of its edit: the
       // replica is longer than the block was.
-      if (gives_orders_ || !mark->as_reported.has_value() ||
+      if (!ReplaysLocked() || !mark->as_reported.has_value() ||
           mark->as_reported->num_bytes <= known.num_bytes) {
         continue;
       }

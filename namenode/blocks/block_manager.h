@@ -219,6 +219,9 @@ class BlockManager {
   void ApplyLocked(const IdsGivenOut& ids, Due* due) REQUIRES(mu_);
   void ApplyLocked(const IdsSkipped& skipped, Due* due) REQUIRES(mu_);
   void ApplyLocked(const DatanodeJoined& joined, Due* due) REQUIRES(mu_);
+  // Whether the edit that is being applied was read from the log. DataNodes may then have reported
+  // what happened long after it, while one that we have just made is newer than all they have said.
+  bool ReplaysLocked() const REQUIRES(mu_) { return !gives_orders_; }
   Status UnknownBlock(const Block& block) const;
   int32_t CountFinalLocked(const Block& block) const REQUIRES(mu_);
   void CommitLocked(RecordIndex index) REQUIRES(mu_);
@@ -263,6 +266,9 @@ class BlockManager {
   void RemoveReplicaLocked(RecordIndex index, StorageIndex storage) REQUIRES(mu_);
   void MarkCorruptLocked(RecordIndex index, StorageIndex storage, const std::string& reason,
                          const Block* as_reported) REQUIRES(mu_);
+  // Returns false when we know of no such replica.
+  bool TakeBadLocked(NodeIndex node, const Block& block, const std::string& storage_id,
+                     const std::string& reason) REQUIRES(mu_);
   void DropReplicasOf(NodeIndex node) EXCLUDES(mu_);
   void ReleaseWorkOfLocked(NodeIndex node, BlockEffects* effects) REQUIRES(mu_);
 

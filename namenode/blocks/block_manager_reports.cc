@@ -8,6 +8,7 @@
 namespace tusk::namenode {
 namespace {
 
+constexpr char kStillBad[] = "found by its datanode earlier";
 // A long report gives the lock up after so many replicas.
 constexpr size_t kReplicasPerSlice = 2000;
 
@@ -230,6 +231,7 @@ uint64_t BlockManager::Receive(const std::string& uuid, const ReplicaEvents& eve
 void BlockManager::ApplyEventLocked(NodeIndex node, const ReplicaEvent& event,
                                     BlockEffects* effects) {
   if (event.type == ReplicaEventType::kEpochTaken) {
+    for (const Block& block : event.still_bad) TakeBadLocked(node, block, "", kStillBad);
     nodes_[node].epoch = std::max(nodes_[node].epoch, event.epoch);
     return;
   }
@@ -242,14 +244,10 @@ void BlockManager::ApplyEventLocked(NodeIndex node, const ReplicaEvent& event,
     case ReplicaEventType::kReceiving:
       ApplyReplicaLocked(storage, event.block, ReplicaState::kRbw, {}, effects);
       return;
-    case ReplicaEventType::kReceived: {
+    case ReplicaEventType::kReceived:
       if (event.repaired) TakeRepairedLocked(node, event.block);
-      // A late copy that nobody waits for goes first when there are too many: a repeated order for
-      // the replica that lay there before may still hit it.
-      const bool late = event.delete_hint.empty() && work_.copies().Count(event.block.id) == 0;
-      return ApplyReplicaLocked(storage, event.block, ReplicaState::kFinalized,
-                                late ? nodes_[node].uuid : event.delete_hint, effects);
-    }
+      return ApplyReplicaLocked(storage, event.block, ReplicaState::kFinalized, event.delete_hint,
+                                effects);
     case ReplicaEventType::kDeleted:
       return ApplyDeletedLocked(node, storage, event.block);
     case ReplicaEventType::kEpochTaken:
@@ -423,6 +421,9 @@ void BlockManager::Receive(const std::string& uuid, const BlockReportChunk& chun
       for (; done < end; ++done) ApplyListedLocked(node, storage, chunk.replicas[done], effects);
     }
     if (done == chunk.replicas.size() && chunk.last) {
+      for (const Block& block : chunk.still_bad) {
+        if (!reports.Touched(block.id)) TakeBadLocked(node, block, "", kStillBad);
+      }
       EndReportLocked(node, chunk.all_storage_uuids, effects);
     }
     TellOfNewerLocked(effects);
@@ -461,6 +462,7 @@ void BlockManager::EndReportLocked(NodeIndex node, const std::vector<std::string
   early_.DropSaidBefore(nodes_[node].said_before_report, node,
                         [&](BlockId block) { return reports.Touched(block); });
   reports.EndReport();
+  work_.deletions().Requeue(node);  // The report may stand in the place of their answers.
   if (const HeldReplicas::Counts held = held_.EndReport(node); held.replicas > 0) {
     LOG_WARN(
         "replicas of files that this namespace does not know are held back datanode={} replicas={} "
@@ -486,24 +488,30 @@ void BlockManager::MarkCorruptLocked(RecordIndex index, StorageIndex storage,
   work_.Review(index);
 }
 
+bool BlockManager::TakeBadLocked(NodeIndex node, const Block& block, const std::string& storage_id,
+                                 const std::string& reason) {
+  const RecordIndex index = replicas_.Find(block.id);
+  if (index == kNoIndex) return false;
+  if (replicas_[index].block.generation_stamp != block.generation_stamp) return false;
+  // Only a replica that we count on: the word of a client must not make others.
+  StorageIndex found = kNoIndex;
+  for (const ReplicaLink& link : replicas_[index].replicas) {
+    if (replicas_.NodeOf(link.storage) != node) continue;
+    if (found == kNoIndex || replicas_.StorageAt(link.storage).uuid == storage_id)
+      found = link.storage;
+  }
+  if (found == kNoIndex) return false;
+  MarkCorruptLocked(index, found, reason, /*as_reported=*/nullptr);
+  return true;
+}
+
 void BlockManager::ReportBad(const Block& block, const std::string& datanode_uuid,
                              const std::string& storage_id, const std::string& reason) {
   const NodeIndex node = datanodes_->IndexOf(datanode_uuid);
   if (node == kNoNode) return;
   {
     MutexLock lock(mu_);
-    const RecordIndex index = replicas_.Find(block.id);
-    if (index == kNoIndex) return;
-    if (replicas_[index].block.generation_stamp != block.generation_stamp) return;
-    // Only a replica that we count on: the word of a client must not make others.
-    StorageIndex found = kNoIndex;
-    for (const ReplicaLink& link : replicas_[index].replicas) {
-      if (replicas_.NodeOf(link.storage) != node) continue;
-      if (found == kNoIndex || replicas_.StorageAt(link.storage).uuid == storage_id)
-        found = link.storage;
-    }
-    if (found == kNoIndex) return;
-    MarkCorruptLocked(index, found, reason, /*as_reported=*/nullptr);
+    if (!TakeBadLocked(node, block, storage_id, reason)) return;
   }
   LOG_WARN("corrupt replica block={} datanode={} reason={}", BlockName(block), datanode_uuid,
            reason);

@@ -56,6 +56,28 @@ TEST_F(EpochTest, ABadReplicaStaysWhileAGoodOneMayBeGone) {
   EXPECT_THAT(Deletions(), SizeIs(1));
 }
 
+TEST_F(EpochTest, TheReplicasThatAMarkOrAReportCallsBadAreThoseThatGo) {
+  const Block block = Complete(1, {1, 2, 3}, 1);
+  const ReplicaEvent mark{.number = ++events_[1],
+                          .type = ReplicaEventType::kEpochTaken,
+                          .epoch = 7,
+                          .still_bad = {block}};
+  blocks_.Receive(Uuid(1), ReplicaEvents{{mark}}, &effects_);
+  const BlockReportChunk report{.report_id = 99,
+                                .at_event = events_[3],
+                                .first = true,
+                                .last = true,
+                                .storage_uuid = Storage(3),
+                                .replicas = {{block}},
+                                .all_storage_uuids = {Storage(3)},
+                                .still_bad = {block}};
+  blocks_.Receive(Uuid(3), report, &effects_);
+  EXPECT_EQ(blocks_.View(block.id)->live, 1);
+  for (const int node : {2, 3}) Confirm(node, 7);
+  EXPECT_THAT(Deletions(),
+              testing::UnorderedElementsAre(testing::Key(Uuid(1)), testing::Key(Uuid(3))));
+}
+
 TEST_F(EpochTest, WhatFellOutOfAPipelineStaysUntilTheOthersHaveConfirmed) {
   Open(1, {1, 2}, 2);
   Event(2, ReplicaEventType::kReceiving, BlockOf(1, 1001));

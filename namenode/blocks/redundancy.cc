@@ -435,6 +435,7 @@ void Redundancy::PlanDeletions(DatanodeCommands* commands) {
 }
 
 void Redundancy::RecheckDeletion(NodeIndex node, InvalidateBlocks* order) {
+  order->first_unread = nodes_[node].reports.last_event() + 1;
   std::erase_if(order->blocks, [&](const Block& replica) {
     // When the DataNode has started again meanwhile, the replica was judged anew, and another one
     // may have been chosen to go.

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "common/base/log.h"
-#include "common/fault/planted_bug.h"
 #include "tests/sim/sim_namenode.h"
 
 namespace tusk::sim {
@@ -15,8 +14,6 @@ using std::chrono::seconds;
 
 constexpr Duration kHeartbeat = milliseconds(300);
 constexpr Duration kNoAnswer = seconds(1);
-
-PLANTED_BUG(kObeysOld, "planted.datanode_obeys_old_epoch");
 
 }  // namespace
 
@@ -36,16 +33,28 @@ void SimDatanode::Start() {
   up_ = true;
   ++incarnation_;
   LOG_INFO("{} starts", uuid_);
-  epoch_taken_ = false;
-  orders_ = std::make_shared<bool>(true);
-  events_.clear();
+  reader_.reset();
+  reader_.emplace(&events_.emplace());
+  reader_->SetOnNews([this] { PumpAll(); });
+  const auto store_epoch = [this](uint64_t epoch, const auto& durable) {
+    Soon([=, this] {
+      epoch_ = std::max(epoch_, epoch);
+      durable(Status::Ok());
+    });
+  };
+  gate_.emplace(datanode::EpochGate::Deps{
+      .epoch_found = epoch_,
+      .store_epoch = store_epoch,
+      .end_dropped = [] {},
+      .epoch_taken = [this](uint64_t epoch) { events_->AddEpochTaken(epoch); },
+      .carry_out = std::bind_front(&SimDatanode::CarryOut, this)});
   Beat();
 }
 
 void SimDatanode::Kill() {
   if (!up_) return;
   up_ = false;
-  *orders_ = false;
+  gate_.reset();
   for (Session& session : sessions_) {
     const int64_t number = std::exchange(session.number, 0);
     if (number == 0) continue;
@@ -54,6 +63,13 @@ void SimDatanode::Kill() {
                    namenode->Disconnected(uuid_, number, incarnation);
                  });
   }
+}
+
+void SimDatanode::Soon(std::function<void()> work) {
+  world_->After(node_, world_->Between(Duration(0), milliseconds(50)),
+                [this, life = incarnation_, work = std::move(work)] {
+                  if (up_ && life == incarnation_) work();
+                });
 }
 
 void SimDatanode::Beat() {
@@ -90,7 +106,7 @@ void SimDatanode::Dial(Session* session) {
                      .xfer_port = 9866};
   registration.cluster_id = "CID-sim";
   registration.incarnation = incarnation_;
-  registration.epoch = epoch_;
+  registration.epoch = gate_->epoch();
   registration.storages = Storages();
   if (!world_->SendInOrder(node_, session->namenode->node(), &session->last_arrival,
                            [this, namenode = session->namenode, number = session->number,
@@ -114,33 +130,30 @@ void SimDatanode::Say(Session* session, DatanodeMessage message) {
                 });
 }
 
-void SimDatanode::AddEvent(ReplicaEvent event) {
-  event.number = events_.size() + 1;
-  if (event.type != ReplicaEventType::kEpochTaken) event.storage_uuid = "DS-" + uuid_;
-  events_.push_back(event);
+void SimDatanode::PumpAll() {
   for (Session& session : sessions_) Pump(&session);
 }
 
 void SimDatanode::Pump(Session* session) {
-  if (session->number == 0 || !session->registered || session->sent >= events_.size()) return;
-  ReplicaEvents news;
-  news.events.assign(events_.begin() + static_cast<long>(session->sent), events_.end());
-  session->sent = events_.size();
+  if (session->number == 0 || !session->registered || session->sent >= events_->last_number())
+    return;
+  ReplicaEvents news{reader_->After(session->sent, SIZE_MAX)};
+  session->sent = events_->last_number();
   Say(session, std::move(news));
 }
 
 void SimDatanode::ReportAll(Session* session, bool instead_of_events) {
-  if (instead_of_events) session->sent = events_.size();
+  if (instead_of_events) session->sent = events_->last_number();
   Pump(session);
   BlockReportChunk report{.report_id = ++last_report_,
-                          .at_event = events_.size(),
+                          .at_event = events_->last_number(),
                           .first = true,
                           .last = true,
                           .storage_uuid = "DS-" + uuid_};
   for (const auto& [id, block] : replicas_) report.replicas.push_back({.block = block});
   report.all_storage_uuids = {report.storage_uuid};
   Say(session, std::move(report));
-  if (epoch_taken_) AddEvent({.type = ReplicaEventType::kEpochTaken, .epoch = epoch_});
+  events_->RepeatEpochTaken();
 }
 
 // ---- replicas ----------------------------------------------------------------------------------
@@ -149,8 +162,12 @@ bool SimDatanode::Store(const Block& block) {
   if (!up_) return false;
   replicas_[block.id] = block;
   LOG_INFO("{} stores {}", uuid_, BlockName(block));
-  AddEvent({.type = ReplicaEventType::kReceived, .block = block});
+  events_->OnReceived(block, "DS-" + uuid_);
   return true;
+}
+
+void SimDatanode::Deleted(const Block& block) {
+  events_->OnDeleted(block, "DS-" + uuid_);
 }
 
 // ---- what it hears -----------------------------------------------------------------------------
@@ -160,7 +177,7 @@ void SimDatanode::Accepted(SimNamenode* namenode, int64_t session,
   for (Session& known : sessions_) {
     if (!up_ || known.namenode != namenode || known.number != session) continue;
     known.registered = true;
-    NoteEpoch(accepted.epoch);
+    if (accepted.epoch > 0) gate_->NoteEpoch(accepted.epoch);
     if (accepted.need_full_report) {
       ReportAll(&known, /*instead_of_events=*/true);
     } else {
@@ -176,48 +193,43 @@ void SimDatanode::Closed(SimNamenode* namenode, int64_t session) {
   }
 }
 
-// What older epochs ordered is dropped before the mark says that the new one counts.
-void SimDatanode::NoteEpoch(uint64_t epoch) {
-  if (epoch < epoch_ || epoch == 0 || (epoch == epoch_ && epoch_taken_)) return;
-  *orders_ = false;
-  orders_ = std::make_shared<bool>(true);
-  epoch_ = epoch;
-  epoch_taken_ = true;
-  AddEvent({.type = ReplicaEventType::kEpochTaken, .epoch = epoch});
-}
-
 void SimDatanode::Hear(SimNamenode* namenode, int64_t session, const NamenodeMessage& message) {
   const auto known = std::find_if(sessions_.begin(), sessions_.end(), [&](const Session& each) {
     return each.namenode == namenode && each.number == session;
   });
   if (!up_ || known == sessions_.end()) return;
-  if (const auto* turn = std::get_if<TurnBegun>(&message)) return NoteEpoch(turn->epoch);
+  if (const auto* turn = std::get_if<TurnBegun>(&message)) {
+    gate_->NoteEpoch(turn->epoch);
+    return;
+  }
   const auto& command = std::get<NamenodeCommand>(message);
   if (std::holds_alternative<SendFullReport>(command.work)) {
     return ReportAll(&*known, /*instead_of_events=*/false);
   }
-  NoteEpoch(command.epoch);
-  if (command.epoch < epoch_ && !kObeysOld.Chosen()) return;
-  world_->After(node_, world_->Between(Duration(0), milliseconds(100)),
-                [this, orders = orders_, command] {
-                  if (*orders || kObeysOld.Chosen()) Do(command);
-                });
+  gate_->Run(command);
+}
+
+// An order waits for the disk, and once it is begun it is finished, whatever epoch comes meanwhile.
+void SimDatanode::CarryOut(const NamenodeCommand& command, const datanode::EpochOrdersPtr& orders) {
+  Soon([=, this] {
+    if (!orders->dropped()) Soon([this, command, under_way = orders] { Do(command); });
+  });
 }
 
 void SimDatanode::Do(const NamenodeCommand& command) {
-  if (!up_) return;
   if (const auto* invalidate = std::get_if<InvalidateBlocks>(&command.work)) {
     for (const Block& block : invalidate->blocks) {
+      if (events_->HasAnswered(block.id, invalidate->first_unread)) continue;
       const auto found = replicas_.find(block.id);
       // The NameNode waits for an answer also where there was nothing to delete.
-      if (found == replicas_.end()) AddEvent({.type = ReplicaEventType::kDeleted, .block = block});
+      if (found == replicas_.end()) Deleted(block);
       if (found == replicas_.end() || found->second.generation_stamp > block.generation_stamp) {
         continue;
       }
       deleting_(*this, found->second);
       const Block gone = found->second;
       replicas_.erase(found);
-      AddEvent({.type = ReplicaEventType::kDeleted, .block = gone});
+      Deleted(gone);
     }
   } else if (const auto* transfer = std::get_if<TransferBlock>(&command.work)) {
     const auto found = replicas_.find(transfer->block.block.id);

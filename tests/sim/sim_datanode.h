@@ -1,15 +1,18 @@
 // A DataNode as NameNodes and clients see it: replicas on a disk that survives it, numbered events, a
-// session with each NameNode, orders by the highest epoch only. The rules are those of datanode/link.
+// session with each NameNode, orders by the highest epoch only. Epochs and events are kept by
+// the classes of datanode/link.
 #pragma once
 
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "common/protocol/datanode_protocol.h"
+#include "datanode/link/epoch_gate.h"
+#include "datanode/link/event_log.h"
 #include "tests/sim/world.h"
 
 namespace tusk::sim {
@@ -57,8 +60,11 @@ class SimDatanode {
   void Say(Session* session, DatanodeMessage message);
   void Pump(Session* session);
   void ReportAll(Session* session, bool instead_of_events);
-  void AddEvent(ReplicaEvent event);
-  void NoteEpoch(uint64_t epoch);
+  void PumpAll();
+  void Deleted(const Block& block);
+  // Runs `work` after a short random time, unless this process has ended by then.
+  void Soon(std::function<void()> work);
+  void CarryOut(const NamenodeCommand& command, const datanode::EpochOrdersPtr& orders);
   void Do(const NamenodeCommand& command);
   void Recover(const RecoverBlock& recover);
   std::vector<StorageReport> Storages() const;
@@ -74,9 +80,9 @@ class SimDatanode {
 
   bool up_ = false;
   uint64_t incarnation_ = 0;
-  bool epoch_taken_ = false;      // since the start
-  std::shared_ptr<bool> orders_;  // of the epoch: false once a higher one counts
-  std::vector<ReplicaEvent> events_;
+  std::optional<datanode::EventLog> events_;
+  std::optional<datanode::EventReader> reader_;  // It takes nothing, so all sessions can use it.
+  std::optional<datanode::EpochGate> gate_;
   std::vector<Session> sessions_;
   int64_t last_session_ = 0;
   uint64_t last_report_ = 0;
