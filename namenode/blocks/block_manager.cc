@@ -111,7 +111,7 @@ void BlockManager::ApplyLocked(const BlockAdded& added, Due* /*due*/) {
   replicas_.Add(added.block, added.file, added.replication, BlockState::kUnderConstruction);
   SetExpectedLocked(added.block.id, added.pipeline);
   // Who reads the log has mostly heard of the replicas already, and would keep their room for ever.
-  if (ReplaysLocked()) return;
+  if (DatanodesMayBeAheadLocked()) return;
   for (const ExpectedReplica& replica : replicas_.PipelineOf(added.block.id)->replicas) {
     datanodes_->Schedule(replica.node, added.block.id);
   }
@@ -162,7 +162,7 @@ void BlockManager::ApplyLocked(const BlockSynchronized& synchronized, Due* /*due
   pipeline.primary = kNoNode;
   SetExpectedLocked(synchronized.block.id, synchronized.replicas);
   // Only the active has just heard it from the DataNodes. For who reads the log it may be long ago.
-  if (ReplaysLocked()) return;
+  if (DatanodesMayBeAheadLocked()) return;
   for (ExpectedReplica& replica : pipeline.replicas) {
     replica.reported = true;
     replica.state = ReplicaState::kFinalized;
@@ -265,12 +265,12 @@ void BlockManager::SetExpectedLocked(BlockId block, const std::vector<PipelineNo
   for (const ExpectedReplica& known : before) {
     if (pipeline->Of(known.node) != nullptr) continue;
     // Who reads the log may have heard already of a copy that was made long after this edit.
-    if (ReplaysLocked() && known.finalized() &&
+    if (DatanodesMayBeAheadLocked() && known.finalized() &&
         known.generation_stamp >= replicas_[replicas_.Find(block)].block.generation_stamp) {
       pipeline->replicas.push_back(known);
       continue;
     }
-    pipeline->Drop(known.node);
+    if (MayHoldLocked(known)) pipeline->Drop(known.node);
     datanodes_->Unschedule(known.node, block);  // nothing will come of it
   }
 }
@@ -296,7 +296,7 @@ void BlockManager::CommitLocked(RecordIndex index) {
     }
     awaited.push_back({replica.node, replica.storage});
   }
-  if (!ReplaysLocked()) work_.copies().Await(block.id, awaited, clock_->Now());
+  if (!DatanodesMayBeAheadLocked()) work_.copies().Await(block.id, awaited, clock_->Now());
   for (const ExpectedReplica& replica : replicas) {
     if (!replica.reported || replica.storage == kNoIndex) continue;
     if (replica.generation_stamp < block.generation_stamp) {
@@ -335,7 +335,7 @@ void BlockManager::ReopenLocked(RecordIndex index) {
     if (mark != nullptr) {
       // An append that keeps the generation stamp may have been reported ahead of its edit: the
       // replica is longer than the block was.
-      if (!ReplaysLocked() || !mark->as_reported.has_value() ||
+      if (!DatanodesMayBeAheadLocked() || !mark->as_reported.has_value() ||
           mark->as_reported->num_bytes <= known.num_bytes) {
         continue;
       }
@@ -415,14 +415,17 @@ int32_t BlockManager::LiveReplicas(BlockId block) const {
 void BlockManager::RemoveLocked(RecordIndex index) {
   const BlockRecord& record = replicas_[index];
   const Block block = record.block;
-  for (const ReplicaLink& link : record.replicas) {
-    work_.deletions().Add(replicas_.NodeOf(link.storage), block);
-  }
+  const auto order = [&](NodeIndex node) REQUIRES(mu_) {
+    work_.deletions().Add(node, block);
+    nodes_[node].reports.ForgetRecord(index, block.id);
+  };
+  for (const ReplicaLink& link : record.replicas) order(replicas_.NodeOf(link.storage));
   if (const UnderConstruction* const pipeline = replicas_.PipelineOf(block.id)) {
     for (const ExpectedReplica& replica : pipeline->replicas) {
-      work_.deletions().Add(replica.node, block);
+      if (MayHoldLocked(replica)) order(replica.node);
       datanodes_->Unschedule(replica.node, block.id);  // abandoned
     }
+    for (const NodeIndex node : pipeline->dropped) order(node);
   }
   work_.Forget(block.id);
   replicas_.Erase(index);
@@ -518,7 +521,7 @@ void BlockManager::SendWhenSynced(DatanodeCommands commands) {
       if (deletion != nullptr) {
         const NodeIndex node = datanodes_->IndexOf(uuid);
         MutexLock lock(mu_);
-        work_.RecheckDeletion(node, deletion);
+        work_.ReleaseDeletion(node, deletion);
       }
       if (deletion == nullptr || !deletion->blocks.empty())
         commander_->Send(uuid, std::move(command));
@@ -576,14 +579,13 @@ Status BlockManager::CheckHearsDatanodes() const {
   if (options_.safe_mode_threshold <= 0) return Status::Ok();  // the operator waits for nobody
   MutexLock lock(mu_);
   const DatanodeCounts counts = datanodes_->Counts();
-  const int32_t reported = counts.live - counts.unreported;
-  const bool awaits = AwaitsReports();
+  const bool awaits = AwaitsReports() || counts.AllAreSilent();
   const bool lacks_blocks = replicas_.available() < replicas_.complete();
-  const bool missed = reported == 0 ? awaits || lacks_blocks : awaits && lacks_blocks;
+  const bool missed = counts.heard == 0 ? awaits || lacks_blocks : awaits && lacks_blocks;
   if (!missed) return Status::Ok();
-  return UnavailableError("Only " + std::to_string(reported) + " of " +
+  return UnavailableError("Only " + std::to_string(counts.heard) + " of " +
                           std::to_string(counts.live + counts.expected + counts.dead) +
-                          " DataNodes have reported to this NameNode: wait, or see their logs.");
+                          " DataNodes report to this NameNode: wait, or see their logs.");
 }
 
 }  // namespace tusk::namenode

@@ -176,7 +176,7 @@ class BlockManager {
   void LeaveSafeMode() EXCLUDES(mu_);
   // Whether a DataNode that belongs to the cluster, and does not count as dead, has yet to report.
   bool AwaitsReports() const;
-  // Fails while clients would miss DataNodes that we have not heard: none has reported, or some are
+  // Fails while clients would miss DataNodes that we have not heard: none reports, or some are
   // awaited and a block has no known replica. Safe mode does not tell that: its threshold is rounded
   // down, and on a standby it may have ended before the first block was written.
   Status CheckHearsDatanodes() const EXCLUDES(mu_);
@@ -219,9 +219,15 @@ class BlockManager {
   void ApplyLocked(const IdsGivenOut& ids, Due* due) REQUIRES(mu_);
   void ApplyLocked(const IdsSkipped& skipped, Due* due) REQUIRES(mu_);
   void ApplyLocked(const DatanodeJoined& joined, Due* due) REQUIRES(mu_);
-  // Whether the edit that is being applied was read from the log. DataNodes may then have reported
-  // what happened long after it, while one that we have just made is newer than all they have said.
-  bool ReplaysLocked() const REQUIRES(mu_) { return !gives_orders_; }
+  // Whether DataNodes may have reported what happened after the edit that is being applied. That is
+  // so until we give the orders: at a start, on a standby, and in the first moment of a turn.
+  bool DatanodesMayBeAheadLocked() const REQUIRES(mu_) { return !gives_orders_; }
+  // Whether a DataNode of a pipeline needs an order to get rid of its replica. If it may be ahead, it
+  // may have answered another NameNode's order already, and ours would wait for an answer for ever.
+  // What it reports later is judged then.
+  bool MayHoldLocked(const ExpectedReplica& replica) const REQUIRES(mu_) {
+    return replica.reported || !DatanodesMayBeAheadLocked();
+  }
   Status UnknownBlock(const Block& block) const;
   int32_t CountFinalLocked(const Block& block) const REQUIRES(mu_);
   void CommitLocked(RecordIndex index) REQUIRES(mu_);

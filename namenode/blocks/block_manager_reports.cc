@@ -41,10 +41,7 @@ RegistrationAccepted BlockManager::Register(const DatanodeRegistration& registra
     node.repairs = registration.repairs_replicas;
     const bool was_dead = !node.alive;
     // Back before its old connection was seen to be broken: what was on its way there is lost.
-    if (node.connected) {
-      work_.deletions().Requeue(registered.node);
-      ReleaseWorkOfLocked(registered.node, effects);
-    }
+    if (node.connected) ReleaseWorkOfLocked(registered.node, effects);
     node.alive = node.connected = true;
     TakeStoragesLocked(registered.node, registration.storages);
     const bool anew = node.reports.Begin(registration.incarnation);
@@ -56,8 +53,8 @@ RegistrationAccepted BlockManager::Register(const DatanodeRegistration& registra
     }
     if (anew) {
       work_.deletions().Clear(registered.node);  // and what is to go
-    } else if (was_dead) {
-      work_.deletions().Requeue(registered.node);
+    } else {
+      work_.deletions().Requeue(registered.node);  // The old connection may have lost them.
     }
     // One that was emptied before is looked at again: its full report may show something new.
     const bool emptied = leaving && !anew && node.admin == AdminState::kDecommissioned;
@@ -93,10 +90,7 @@ bool BlockManager::HearLocked(NodeIndex node) {
   const bool struck_off = !state.alive;
   LOG_INFO("datanode speaks again uuid={} struck_off={}", state.uuid, struck_off);
   state.alive = state.connected = true;
-  if (struck_off) {
-    state.reports.ForgetReport();
-    work_.deletions().Requeue(node);
-  }
+  if (struck_off) state.reports.ForgetReport();
   datanodes_->Revive(node, state.reports.reported());
   return struck_off;
 }
@@ -146,7 +140,6 @@ void BlockManager::Disconnected(const std::string& uuid, uint64_t incarnation,
     if (state.reports.incarnation() != incarnation) return;
     state.connected = false;
     datanodes_->Disconnect(node);
-    work_.deletions().Requeue(node);
     ReleaseWorkOfLocked(node, effects);
   }
   Kick();
@@ -273,8 +266,9 @@ void BlockManager::ApplyDeletedLocked(NodeIndex node, StorageIndex storage, cons
     if (storage == kNoIndex || storage == held) RemoveReplicaLocked(index, held);
   }
   UnderConstruction* const pipeline = replicas_.PipelineOf(block.id);
-  ExpectedReplica* const replica = pipeline == nullptr ? nullptr : pipeline->Of(node);
-  if (replica != nullptr) replica->reported = false;
+  if (pipeline == nullptr) return;
+  if (ExpectedReplica* const replica = pipeline->Of(node)) replica->reported = false;
+  std::erase(pipeline->dropped, node);
 }
 
 // A replica as an event or a report shows it.
@@ -343,11 +337,15 @@ void BlockManager::AddFinalizedLocked(RecordIndex index, StorageIndex storage,
     return MarkCorruptLocked(index, storage, "length", &reported);
   }
   replicas_.Forgive(id, node);
-  const bool is_excess = replicas_.IsExcess(id, node);
-  const bool to_go = work_.deletions().Covers(node, reported);
-  if (!is_excess && to_go) return;  // a replica that is to be deleted
-  // The order to delete it was forgotten when its DataNode was restarted: it is judged anew.
-  if (is_excess && !to_go) replicas_.ForgetExcess(id, node);
+  if (!work_.deletions().Covers(node, reported)) {
+    // If there was an order to delete it, that ended when its DataNode was restarted.
+    replicas_.ForgetExcess(id, node);
+  } else if (work_.deletions().IsSurplus(node, id)) {
+    // It does not count, also after its DataNode was dead, but it may be the last one by now.
+    replicas_.MarkExcess(id, node);
+  } else {
+    return;
+  }
   replicas_.AddReplica(index, storage);
   // One with bad bytes is reported like any other while its DataNode repairs it.
   if (!replicas_.corrupt().Contains(id, node)) work_.copies().Remove(id, node);
@@ -440,6 +438,9 @@ void BlockManager::ApplyListedLocked(NodeIndex node, StorageIndex storage,
   ApplyReplicaLocked(storage, replica.block, replica.state, {}, effects);
   const RecordIndex index = replicas_.Find(replica.block.id);
   if (index != kNoIndex) reports.List(index);
+  if (early_.IsEarly(replica.block) || work_.deletions().Contains(node, replica.block.id)) {
+    reports.ListById(replica.block.id);
+  }
 }
 
 void BlockManager::EndReportLocked(NodeIndex node, const std::vector<std::string>& covered,
@@ -449,20 +450,28 @@ void BlockManager::EndReportLocked(NodeIndex node, const std::vector<std::string
   for (const StorageIndex storage : replicas_.StoragesOf(node)) {
     const bool gone = there.count(replicas_.StorageAt(storage).uuid) == 0;
     for (const RecordIndex index : replicas_.BlocksOn(storage)) {
-      if (!gone && reports.Listed(index)) continue;
-      if (reports.Touched(replicas_[index].block.id)) continue;
+      const BlockId block = replicas_[index].block.id;
+      if ((!gone && reports.Listed(index, block)) || reports.Touched(block)) continue;
       RemoveReplicaLocked(index, storage);
     }
   }
   for (auto& [block, pipeline] : replicas_.pipelines()) {
     ExpectedReplica* replica = pipeline.Of(node);
     if (replica == nullptr || reports.Touched(block)) continue;
-    if (!reports.Listed(replicas_.Find(block))) replica->reported = false;
+    if (!reports.Listed(replicas_.Find(block), block)) replica->reported = false;
   }
   early_.DropSaidBefore(nodes_[node].said_before_report, node,
                         [&](BlockId block) { return reports.Touched(block); });
+  // The report may stand in the place of answers to deletions. Who gives orders asks for them again;
+  // who does not takes the report's word.
+  if (!gives_orders_) {
+    for (const Block& replica : work_.deletions().Of(node)) {
+      const bool there = reports.Listed(replicas_.Find(replica.id), replica.id);
+      if (!there && !reports.Touched(replica.id)) work_.deletions().Remove(node, replica.id);
+    }
+  }
+  work_.deletions().Requeue(node);
   reports.EndReport();
-  work_.deletions().Requeue(node);  // The report may stand in the place of their answers.
   if (const HeldReplicas::Counts held = held_.EndReport(node); held.replicas > 0) {
     LOG_WARN(
         "replicas of files that this namespace does not know are held back datanode={} replicas={} "

@@ -135,6 +135,13 @@ TEST_F(BlockManagerTest, WhatIsAbandonedOrFailsTakesNoRoomOnItsDatanodes) {
   }
 }
 
+TEST_F(BlockManagerTest, ADeletedFileAlsoLeavesTheDatanodeThatFellOutOfItsPipeline) {
+  const Block block = Open(1, {1, 2}, 2);
+  SetPipeline(BlockOf(1, 1002, 0), {1});
+  Remove({block.id});
+  EXPECT_EQ(blocks_.Stats().pending_deletion_blocks, 2);
+}
+
 TEST_F(BlockManagerTest, AnAppendedBlockTurnsItsReplicasIntoThePipeline) {
   const Block block = Complete(1, {1, 2}, 2);
   Reopen(block.id);

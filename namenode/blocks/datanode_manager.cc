@@ -374,8 +374,10 @@ DatanodeCounts DatanodeManager::Counts() const {
     if (!node.alive) continue;
     ++counts.live;
     racks.insert(node.info.network_location);
-    if (node.StaleAt(now, options_.stale_interval)) ++counts.stale;
+    const bool stale = node.StaleAt(now, options_.stale_interval);
+    if (stale) ++counts.stale;
     if (!node.reported) ++counts.unreported;
+    if (node.reported && !stale) ++counts.heard;
     counts.failed_volumes += node.failed_volumes;
     counts.xceivers += node.info.xceiver_count;
     if (node.info.admin_state == AdminState::kDecommissioned) ++counts.decommissioned;

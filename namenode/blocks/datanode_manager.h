@@ -50,9 +50,13 @@ struct DatanodeCounts {
   int32_t in_maintenance = 0;
   int32_t expected = 0;    // registered before the stop, neither back nor dead yet
   int32_t unreported = 0;  // live, its full report is still to come
+  int32_t heard = 0;       // It is live and not stale, and has reported in full.
   int32_t failed_volumes = 0;
   int32_t xceivers = 0;
   int32_t racks = 0;  // of live nodes
+
+  // More likely than that all DataNodes have failed at once is that we are cut off from them.
+  bool AllAreSilent() const { return live > 0 && stale == live; }
 };
 
 class DatanodeManager {

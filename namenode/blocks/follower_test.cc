@@ -66,6 +66,32 @@ TEST_F(FollowerTest, AReplicaOfAnOldBlockThatIsGoneIsJudgedAtOnce) {
   EXPECT_EQ(blocks_.Stats().pending_deletion_blocks, 1);
 }
 
+TEST_F(FollowerTest, DeletionsThatWereAnsweredBeforeTheirEditsAreNotAwaited) {
+  Give(2, 1005);
+  const Block abandoned = Open(1, {1, 2}, 2);
+  for (const int node : {1, 2}) Event(node, ReplicaEventType::kReceiving, abandoned);
+  Deleted(1, abandoned);
+  Remove({abandoned.id});
+  EXPECT_EQ(blocks_.Stats().pending_deletion_blocks, 1);
+  Deleted(2, abandoned);
+
+  // A DataNode has left a pipeline, and the active has had its replica deleted.
+  const Block repaired = Open(2, {1, 2}, 2);
+  Event(2, ReplicaEventType::kReceiving, repaired);
+  SetPipeline(BlockOf(2, 1005, 0), {1});
+  Deleted(2, repaired);
+  blocks_.Apply({BlockCompleted{BlockOf(2, 1005)}});
+  EXPECT_EQ(blocks_.Stats().pending_deletion_blocks, 0);
+}
+
+TEST_F(FollowerTest, OneThatAllDatanodesAreSilentToDoesNotHearThem) {
+  blocks_.Follow();
+  Pass(std::chrono::seconds(5), {1});
+  EXPECT_OK(blocks_.CheckHearsDatanodes());
+  Pass(std::chrono::seconds(5), {});
+  EXPECT_THAT(blocks_.CheckHearsDatanodes(), MessageContains("0 of 2 DataNodes"));
+}
+
 TEST_F(FollowerTest, WhatWasDeletedAgainBeforeTheEditCameIsNotThere) {
   const Block block = BlockOf(1);
   Received(1, block);
@@ -110,6 +136,41 @@ TEST_F(FollowerTest, WhatALaterFullReportDoesNotListIsNotWaitedFor) {
   EXPECT_EQ(Live(lost), 0);
   EXPECT_EQ(Live(kept), 1);
   EXPECT_EQ(Live(touched), 1);
+}
+
+TEST_F(FollowerTest, AReplicaWhoseEditComesBetweenTheChunksOfAReportStays) {
+  const Block block = BlockOf(1);
+  blocks_.Receive(
+      Uuid(1),
+      BlockReportChunk{
+          .report_id = 99, .first = true, .storage_uuid = Storage(1), .replicas = {{block}}},
+      &effects_);
+  Write(block, {1});
+  blocks_.Receive(
+      Uuid(1), BlockReportChunk{.report_id = 99, .last = true, .all_storage_uuids = {Storage(1)}},
+      &effects_);
+  EXPECT_EQ(Live(block), 1);
+}
+
+TEST_F(FollowerTest, AFullReportAnswersTheDeletionsOfWhatItDoesNotList) {
+  const Block gone = BlockOf(1, 1001), there = BlockOf(2, 1002), later = BlockOf(3, 1003);
+  for (const Block& block : {gone, there, later}) {
+    Write(block, {1});
+    Received(1, block);
+  }
+  Remove({gone.id, there.id});
+  blocks_.Receive(Uuid(1),
+                  BlockReportChunk{.report_id = 99,
+                                   .at_event = events_[1],
+                                   .first = true,
+                                   .storage_uuid = Storage(1),
+                                   .replicas = {{there}, {later}}},
+                  &effects_);
+  Remove({later.id});
+  blocks_.Receive(
+      Uuid(1), BlockReportChunk{.report_id = 99, .last = true, .all_storage_uuids = {Storage(1)}},
+      &effects_);
+  EXPECT_EQ(blocks_.Stats().pending_deletion_blocks, 2);
 }
 
 // Two NameNodes that are active in turns may choose different replicas to go.

@@ -1,135 +1,127 @@
 #include "namenode/blocks/invalidation_queue.h"
 
-#include <algorithm>
 #include <utility>
 
 namespace tusk::namenode {
 
-void InvalidationQueue::Add(NodeIndex node, const Block& block) {
-  PerNode& per_node = nodes_[node];
-  const auto [it, added] = per_node.entries.try_emplace(block.id, Entry{block});
-  if (added) {
-    ++size_;
-    ++per_node.queued;
-    ++queued_;
-    return;
-  }
-  // A later replica of the block is to go too: send again.
-  if (it->second.block.generation_stamp < block.generation_stamp) {
-    if (it->second.state != State::kQueued) {
-      ++per_node.queued;
-      ++queued_;
-    }
-    it->second = Entry{block};
-  }
-}
-
-void InvalidationQueue::Remove(NodeIndex node, BlockId block) {
+const InvalidationQueue::Order* InvalidationQueue::Find(NodeIndex node, BlockId block) const {
   const auto per_node = nodes_.find(node);
-  if (per_node == nodes_.end()) return;
-  const auto it = per_node->second.entries.find(block);
-  if (it == per_node->second.entries.end()) return;
-  if (it->second.state == State::kQueued) {
-    --per_node->second.queued;
-    --queued_;
+  if (per_node == nodes_.end()) return nullptr;
+  const auto found = per_node->second.orders.find(block);
+  return found == per_node->second.orders.end() ? nullptr : &found->second;
+}
+
+InvalidationQueue::Order* InvalidationQueue::Find(NodeIndex node, BlockId block) {
+  return const_cast<Order*>(std::as_const(*this).Find(node, block));
+}
+
+void InvalidationQueue::SetDue(NodeIndex node, Order* order, Due due) {
+  if (order->due == Due::kNow) {
+    --nodes_[node].due_now;
+    --due_now_;
   }
-  per_node->second.entries.erase(it);
-  --size_;
-}
-
-bool InvalidationQueue::Contains(NodeIndex node, BlockId block) const {
-  const auto it = nodes_.find(node);
-  return it != nodes_.end() && it->second.entries.count(block) != 0;
-}
-
-std::vector<Block> InvalidationQueue::Of(NodeIndex node) const {
-  std::vector<Block> blocks;
-  if (const auto it = nodes_.find(node); it != nodes_.end()) {
-    for (const auto& [id, entry] : it->second.entries) blocks.push_back(entry.block);
+  order->due = due;
+  if (due == Due::kNow) {
+    ++nodes_[node].due_now;
+    ++due_now_;
   }
-  return blocks;
+  if (due == Due::kLater) refused_.emplace_back(node, order->block.id);
 }
 
-bool InvalidationQueue::Covers(NodeIndex node, const Block& replica) const {
-  const auto per_node = nodes_.find(node);
-  if (per_node == nodes_.end()) return false;
-  const auto it = per_node->second.entries.find(replica.id);
-  return it != per_node->second.entries.end() &&
-         it->second.block.generation_stamp >= replica.generation_stamp;
+// ---- the life of an order ----------------------------------------------------------------------
+
+void InvalidationQueue::Add(NodeIndex node, const Block& block, Why why) {
+  const auto [entry, added] = nodes_[node].orders.try_emplace(block.id);
+  Order& order = entry->second;
+  if (added) ++size_;
+  // An order that stands is sent again only when a later replica of the block is to go too.
+  if (!added && order.block.generation_stamp >= block.generation_stamp) return;
+  order.block = block;
+  order.why = why;
+  SetDue(node, &order, Due::kNow);
 }
 
 std::vector<Block> InvalidationQueue::Take(NodeIndex node, size_t limit,
                                            const std::function<bool(const Block&)>& may_go) {
   std::vector<Block> blocks;
-  const auto it = nodes_.find(node);
-  if (it == nodes_.end()) return blocks;
-  PerNode& per_node = it->second;
-  for (auto& [id, entry] : per_node.entries) {
-    if (blocks.size() >= limit || per_node.queued == 0) break;
-    if (entry.state != State::kQueued) continue;
-    --per_node.queued;
-    --queued_;
-    if (may_go(entry.block)) {
-      entry.state = State::kSent;
-      blocks.push_back(entry.block);
-    } else {
-      entry.state = State::kRefused;
-      refused_.emplace_back(node, id);
-    }
+  PerNode& per_node = nodes_[node];
+  for (auto& [id, order] : per_node.orders) {
+    if (blocks.size() >= limit || per_node.due_now == 0) break;
+    if (order.due != Due::kNow) continue;
+    const bool goes = may_go(order.block);
+    SetDue(node, &order, goes ? Due::kNo : Due::kLater);
+    if (goes) blocks.push_back(order.block);
   }
   return blocks;
 }
 
+void InvalidationQueue::NoteSent(NodeIndex node, BlockId block) {
+  if (Order* const order = Find(node, block)) order->has_left = true;
+}
+
 void InvalidationQueue::Refuse(NodeIndex node, BlockId block) {
-  auto& entries = nodes_[node].entries;
-  const auto it = entries.find(block);
-  if (it == entries.end() || it->second.state != State::kSent) return;
-  it->second.state = State::kRefused;
-  refused_.emplace_back(node, block);
+  Order* const order = Find(node, block);
+  if (order != nullptr && order->due == Due::kNo) SetDue(node, order, Due::kLater);
 }
 
 void InvalidationQueue::RetryRefused() {
   for (const auto& [node, block] : std::exchange(refused_, {})) {
-    const auto per_node = nodes_.find(node);
-    if (per_node == nodes_.end()) continue;
-    const auto it = per_node->second.entries.find(block);
-    if (it == per_node->second.entries.end() || it->second.state != State::kRefused) continue;
-    it->second.state = State::kQueued;
-    ++per_node->second.queued;
-    ++queued_;
+    Order* const order = Find(node, block);
+    if (order != nullptr && order->due == Due::kLater) SetDue(node, order, Due::kNow);
   }
+}
+
+void InvalidationQueue::Requeue(NodeIndex node) {
+  for (auto& [id, order] : nodes_[node].orders) SetDue(node, &order, Due::kNow);
+}
+
+void InvalidationQueue::ForgetUnsent(NodeIndex node) {
+  auto& orders = nodes_[node].orders;
+  // Nothing is due at a dead DataNode. If it comes back, its full report has the rest requeued.
+  for (auto& [id, order] : orders) SetDue(node, &order, Due::kNo);
+  size_ -= std::erase_if(orders, [](const auto& entry) { return !entry.second.has_left; });
+}
+
+void InvalidationQueue::Remove(NodeIndex node, BlockId block) {
+  Order* const order = Find(node, block);
+  if (order == nullptr) return;
+  SetDue(node, order, Due::kNo);
+  nodes_[node].orders.erase(block);
+  --size_;
+}
+
+void InvalidationQueue::Clear(NodeIndex node) {
+  size_ -= nodes_[node].orders.size();
+  due_now_ -= nodes_[node].due_now;
+  nodes_.erase(node);
+}
+
+// ---- what stands -------------------------------------------------------------------------------
+
+bool InvalidationQueue::Covers(NodeIndex node, const Block& replica) const {
+  const Order* const order = Find(node, replica.id);
+  return order != nullptr && order->block.generation_stamp >= replica.generation_stamp;
+}
+
+bool InvalidationQueue::IsSurplus(NodeIndex node, BlockId block) const {
+  const Order* const order = Find(node, block);
+  return order != nullptr && order->why == Why::kSurplus;
+}
+
+std::vector<Block> InvalidationQueue::Of(NodeIndex node) const {
+  std::vector<Block> blocks;
+  if (const auto it = nodes_.find(node); it != nodes_.end()) {
+    for (const auto& [id, order] : it->second.orders) blocks.push_back(order.block);
+  }
+  return blocks;
 }
 
 std::vector<NodeIndex> InvalidationQueue::NodesWithWork() const {
   std::vector<NodeIndex> nodes;
   for (const auto& [node, per_node] : nodes_) {
-    if (per_node.queued > 0) nodes.push_back(node);
+    if (per_node.due_now > 0) nodes.push_back(node);
   }
   return nodes;
-}
-
-void InvalidationQueue::Requeue(NodeIndex node) {
-  const auto it = nodes_.find(node);
-  if (it == nodes_.end()) return;
-  for (auto& [id, entry] : it->second.entries) entry.state = State::kQueued;
-  queued_ += it->second.entries.size() - it->second.queued;
-  it->second.queued = it->second.entries.size();
-}
-
-void InvalidationQueue::ForgetUnsent(NodeIndex node) {
-  const auto it = nodes_.find(node);
-  if (it == nodes_.end()) return;
-  queued_ -= std::exchange(it->second.queued, 0);
-  size_ -= std::erase_if(it->second.entries,
-                         [](const auto& entry) { return entry.second.state != State::kSent; });
-}
-
-void InvalidationQueue::Clear(NodeIndex node) {
-  const auto it = nodes_.find(node);
-  if (it == nodes_.end()) return;
-  size_ -= it->second.entries.size();
-  queued_ -= it->second.queued;
-  nodes_.erase(it);
 }
 
 }  // namespace tusk::namenode

@@ -1,8 +1,19 @@
-// Replicas that are to be deleted, per DataNode.
+// Orders to delete replicas, per DataNode, from the decision until the DataNode's answer.
 //
-// An entry is queued, then sent, and goes when the DataNode reports the deletion. When the node's
-// stream breaks, what was sent is queued again. One that may not be sent yet is refused, and queued
-// again by RetryRefused.
+// An order has two facts that change independently: when it is due to be sent, and whether it has ever
+// left. One that has left may be carried out at any later time, whatever became of the connection, so
+// its replica must not count until the order is answered or void.
+//
+//   event                                            call          due          has left
+//   a replica is to go                               Add           now          as before, or no
+//   a round plans the order                          Take          no, or later
+//   the log is synced and the order leaves           NoteSent                   yes
+//   ... or must not leave after all                  Refuse        later
+//   the next round of the timer                      RetryRefused  later -> now
+//   the order or its answer may have been lost       Requeue       now
+//   the DataNode counts as dead                      ForgetUnsent  the order ends unless it has left
+//   the DataNode has answered, or our turn is over   Remove        the order ends
+//   the DataNode's process is another one            Clear         all its orders end
 //
 // Threads: not thread-safe; the BlockManager's lock guards it.
 #pragma once
@@ -21,45 +32,54 @@ namespace tusk::namenode {
 
 class InvalidationQueue {
  public:
-  // `block`: the replica's generation stamp or a later one; older replicas go too.
-  void Add(NodeIndex node, const Block& block);
-  // The DataNode has deleted it, or has another replica of it by now.
-  void Remove(NodeIndex node, BlockId block);
-  bool Contains(NodeIndex node, BlockId block) const;
-  std::vector<Block> Of(NodeIndex node) const;
-  // Whether what is queued deletes this very replica: its generation stamp or an older one.
-  bool Covers(NodeIndex node, const Block& replica) const;
+  enum class Why : uint8_t {
+    kUseless,  // The replica is corrupt or out of date, or its file is gone.
+    kSurplus,  // The replica is good, and may be read and copied as long as it is there.
+  };
 
-  // Up to `limit` entries to be sent now, of those that `may_go`.
+  // `block`: the replica's generation stamp or a later one; older replicas go too.
+  void Add(NodeIndex node, const Block& block, Why why = Why::kUseless);
+  // Up to `limit` orders that are due now, of those that `may_go`. The others are refused.
   std::vector<Block> Take(NodeIndex node, size_t limit,
                           const std::function<bool(const Block&)>& may_go);
-  // An entry that was taken has not been sent after all.
+  void NoteSent(NodeIndex node, BlockId block);
   void Refuse(NodeIndex node, BlockId block);
   void RetryRefused();
-  std::vector<NodeIndex> NodesWithWork() const;
-
-  void Requeue(NodeIndex node);  // what was sent may be lost
-  // The node seems to be dead. What was sent may be done all the same when it comes back, so it stays.
+  void Requeue(NodeIndex node);
   void ForgetUnsent(NodeIndex node);
-  void Clear(NodeIndex node);  // another process of the node begins, which knows of nothing
+  void Remove(NodeIndex node, BlockId block);
+  void Clear(NodeIndex node);
 
+  bool Contains(NodeIndex node, BlockId block) const { return Find(node, block) != nullptr; }
+  // Whether the order deletes this very replica: its generation stamp or an older one.
+  bool Covers(NodeIndex node, const Block& replica) const;
+  bool IsSurplus(NodeIndex node, BlockId block) const;
+  std::vector<Block> Of(NodeIndex node) const;
+  std::vector<NodeIndex> NodesWithWork() const;
   size_t size() const { return size_; }
-  bool HasWork() const { return queued_ > 0; }
+  bool HasWork() const { return due_now_ > 0; }
 
  private:
-  enum class State : uint8_t { kQueued, kSent, kRefused };
-  struct Entry {
+  enum class Due : uint8_t { kNo, kNow, kLater };
+  struct Order {
     Block block;
-    State state = State::kQueued;
+    Why why = Why::kUseless;
+    Due due = Due::kNo;
+    bool has_left = false;
   };
   struct PerNode {
-    std::unordered_map<BlockId, Entry> entries;
-    size_t queued = 0;
+    std::unordered_map<BlockId, Order> orders;
+    size_t due_now = 0;
   };
+
+  const Order* Find(NodeIndex node, BlockId block) const;
+  Order* Find(NodeIndex node, BlockId block);
+  // Every change of `due` comes through here, which keeps the counts and the list of the refused.
+  void SetDue(NodeIndex node, Order* order, Due due);
 
   std::map<NodeIndex, PerNode> nodes_;
   size_t size_ = 0;
-  size_t queued_ = 0;                                   // over all nodes
+  size_t due_now_ = 0;                                  // over all nodes
   std::vector<std::pair<NodeIndex, BlockId>> refused_;  // some may have gone or changed since
 };
 

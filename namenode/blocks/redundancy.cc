@@ -152,7 +152,7 @@ void Redundancy::DropExcess(RecordIndex index, Counts counts, const std::string&
     if (node == kNoNode) return;
     std::erase(holders, node);
     replicas_.MarkExcess(id, node);
-    deletions_.Add(node, record.block);
+    deletions_.Add(node, record.block, InvalidationQueue::Why::kSurplus);
   }
 }
 
@@ -434,7 +434,7 @@ void Redundancy::PlanDeletions(DatanodeCommands* commands) {
   }
 }
 
-void Redundancy::RecheckDeletion(NodeIndex node, InvalidateBlocks* order) {
+void Redundancy::ReleaseDeletion(NodeIndex node, InvalidateBlocks* order) {
   order->first_unread = nodes_[node].reports.last_event() + 1;
   std::erase_if(order->blocks, [&](const Block& replica) {
     // When the DataNode has started again meanwhile, the replica was judged anew, and another one
@@ -444,6 +444,7 @@ void Redundancy::RecheckDeletion(NodeIndex node, InvalidateBlocks* order) {
     deletions_.Refuse(node, replica.id);
     return true;
   });
+  for (const Block& replica : order->blocks) deletions_.NoteSent(node, replica.id);
 }
 
 }  // namespace tusk::namenode

@@ -83,8 +83,9 @@ class Redundancy {
   void ReviewDue();  // some more of the walk, and what was postponed
   void PlanCopies(DatanodeCommands* commands);
   void PlanDeletions(DatanodeCommands* commands);
-  // A planned order has waited for the log and is sent now: takes out what must not go any more.
-  void RecheckDeletion(NodeIndex node, InvalidateBlocks* order);
+  // A planned order has waited for the log and leaves now. Takes out what must not go any more, notes
+  // the rest as sent, and writes into the order how far we have read the DataNode's events.
+  void ReleaseDeletion(NodeIndex node, InvalidateBlocks* order);
 
   // ---- what is due ----------------------------------------------------------------------------
 

@@ -176,30 +176,57 @@ TEST_F(RedundancyTest, OrdersOnTheirWayOverAConnectionThatAnotherReplacesAreRepe
 }
 
 // A DataNode that stood still does what it was told before, and says so only then.
-TEST_F(RedundancyTest, AReplicaThatWasOrderedToGoDoesNotCountWhenItsDatanodeComesBackFromTheDead) {
-  const Block block = Complete(1, {1, 2, 3}, 3);
-  SetReplication({block.id}, 2);
-  executor_.RunAll();
-  const auto ordered = commander_.Take<InvalidateBlocks>();
-  ASSERT_THAT(ordered, SizeIs(1));
-  int frozen = 0;
-  std::set<int> others;
-  for (const int node : {1, 2, 3, 4}) {
-    if (ordered[0].first == Uuid(node))
-      frozen = node;
-    else
-      others.insert(node);
+class FrozenDatanodeTest : public RedundancyTest {
+ protected:
+  // Of two replicas one is ordered to go. Its DataNode freezes, loses its connection and counts as dead.
+  void OrderAndFreeze() {
+    block_ = Complete(1, {1, 2}, 2);
+    SetReplication({block_.id}, 1);
+    executor_.RunAll();
+    const auto ordered = commander_.Take<InvalidateBlocks>();
+    ASSERT_THAT(ordered, SizeIs(1));
+    if (ordered[0].first != Uuid(frozen_)) std::swap(frozen_, keeper_);
+    blocks_.Disconnected(Uuid(frozen_), 1, &effects_);
+    Pass(seconds(32), {keeper_, 3, 4});
+    ASSERT_EQ(datanodes_.Counts().live, 3);
   }
-  Pass(seconds(32), {others.begin(), others.end()});
-  ASSERT_EQ(datanodes_.Counts().live, 3);
-  commander_.Take<InvalidateBlocks>();
-  blocks_.Receive(Uuid(frozen), Heartbeat{});
-  ReportAll(frozen, {{block, ReplicaState::kFinalized}});
-  executor_.RunAll();
-  for (const auto& [uuid, work] : commander_.Take<InvalidateBlocks>()) {
-    EXPECT_EQ(uuid, Uuid(frozen)) << "two replicas would go";
+  void ComeBack() {
+    Register(frozen_);
+    ReportAll(frozen_, {{block_, ReplicaState::kFinalized}});
   }
-  EXPECT_EQ(blocks_.LiveReplicas(block.id), 2);
+
+  Block block_;
+  int frozen_ = 1;
+  int keeper_ = 2;
+};
+
+TEST_F(FrozenDatanodeTest, AReplicaThatWasOrderedToGoDoesNotCountWhenItsDatanodeComesBack) {
+  OrderAndFreeze();
+  Beat(keeper_, 0, kGigabyte / 2);  // Judged anew, the fuller DataNode would lose its replica.
+  ComeBack();
+  const auto again = commander_.Take<InvalidateBlocks>();
+  ASSERT_THAT(again, SizeIs(1));
+  EXPECT_EQ(again[0].first, Uuid(frozen_)) << "both replicas would go";
+  EXPECT_EQ(blocks_.LiveReplicas(block_.id), 1);
+}
+
+TEST_F(FrozenDatanodeTest, TheSameHoldsWhenItComesBackOverItsOldConnection) {
+  OrderAndFreeze();
+  Beat(keeper_, 0, kGigabyte / 2);
+  Beat(frozen_);
+  ReportAll(frozen_, {{block_, ReplicaState::kFinalized}});
+  const auto again = commander_.Take<InvalidateBlocks>();
+  ASSERT_THAT(again, SizeIs(1));
+  EXPECT_EQ(again[0].first, Uuid(frozen_));
+}
+
+TEST_F(FrozenDatanodeTest, IfThatReplicaIsTheLastOneByThenItIsReadAndCopied) {
+  OrderAndFreeze();
+  Pass(seconds(32), {3, 4});
+  ComeBack();
+  EXPECT_THAT(HoldersOf(block_), ElementsAre(Host(frozen_)));
+  EXPECT_THAT(commander_.Take<InvalidateBlocks>(), IsEmpty());
+  EXPECT_THAT(commander_.Take<TransferBlock>(), SizeIs(1));
 }
 
 TEST_F(RedundancyTest, ACopyThatFailedIsOrderedAgainInTheNextRound) {

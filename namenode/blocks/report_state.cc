@@ -52,6 +52,12 @@ void ReportState::List(RecordIndex index) {
   listed[index] = true;
 }
 
+void ReportState::ForgetRecord(RecordIndex index, BlockId block) {
+  if (session_ == nullptr || index >= session_->listed.size() || !session_->listed[index]) return;
+  session_->listed[index] = false;
+  ListById(block);
+}
+
 void ReportState::EndReport() {
   reported_ = true;
   session_.reset();

@@ -44,8 +44,13 @@ class ReportState {
   }
   bool Touched(BlockId block) const { return session_->touched.count(block) != 0; }
   void List(RecordIndex index);
-  bool Listed(RecordIndex index) const {
-    return index < session_->listed.size() && session_->listed[index];
+  // For a replica whose record may come or go during the report: it is early, or to be deleted.
+  void ListById(BlockId block) { session_->listed_ids.insert(block); }
+  // The record is about to go, and its index to be used again. Also while no report is under way.
+  void ForgetRecord(RecordIndex index, BlockId block);
+  bool Listed(RecordIndex index, BlockId block) const {
+    return (index < session_->listed.size() && session_->listed[index]) ||
+           session_->listed_ids.contains(block);
   }
   void EndReport();   // well
   void DropReport();  // broken off
@@ -55,6 +60,7 @@ class ReportState {
     uint64_t report_id = 0;
     std::unordered_set<BlockId> touched;
     std::vector<bool> listed;  // by record
+    std::unordered_set<BlockId> listed_ids;
   };
   static constexpr size_t kRecentEvents = 4096;
 

@@ -163,6 +163,21 @@ TEST(InvalidationQueueTest, AnEntryIsSentOnceAndAgainAfterALoss) {
   EXPECT_THAT(queue.NodesWithWork(), IsEmpty());
 }
 
+TEST(InvalidationQueueTest, AnOrderThatHasLeftOutlastsItsDatanodesDeathWhateverCameBetween) {
+  InvalidationQueue queue;
+  queue.Add(1, BlockOf(7, 5));
+  queue.Add(1, BlockOf(8, 5));
+  EXPECT_THAT(queue.Take(1, 10, Any), SizeIs(2));
+  queue.NoteSent(1, BlockId(7));
+  queue.Requeue(1);
+  EXPECT_THAT(queue.Take(1, 10, None), IsEmpty());
+  queue.Add(1, BlockOf(7, 6));
+  queue.ForgetUnsent(1);
+  EXPECT_THAT(queue.Of(1), ElementsAre(BlockOf(7, 6)));
+  EXPECT_EQ(queue.size(), 1u);
+  EXPECT_FALSE(queue.HasWork());
+}
+
 TEST(InvalidationQueueTest, CoversTheReplicaAndOlderOnesButNoneThatIsNewer) {
   InvalidationQueue queue;
   queue.Add(1, BlockOf(7, 5));

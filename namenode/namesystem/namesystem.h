@@ -224,11 +224,8 @@ class Namesystem {
   bool InSafeMode() const { return LowOnRoom() || blocks_->InSafeMode(); }
   bool InManualSafeMode() const { return blocks_->InManualSafeMode(); }
   void EnterSafeMode();
-  // Leaves out the stale ones, which count as alive for half a minute of silence.
-  int live_datanodes() const {
-    const DatanodeCounts counts = datanodes_->Counts();
-    return counts.live - counts.stale;
-  }
+  // Those that we hear: stale ones count as alive for half a minute of silence, but not here.
+  int live_datanodes() const { return datanodes_->Counts().heard; }
   // Whether edits find no room, as the journal says or the last look at the disk. A shared log lies
   // elsewhere: then our own disk only decides about checkpoints.
   bool LowOnRoom() const {

@@ -43,7 +43,8 @@ StatusOr<LocatedBlocks> Namesystem::GetBlockLocations(const Caller& caller, cons
     RETURN_IF_ERROR(CheckNotInSafeMode("Zero blocklocations for " + path));
   }
   // A NameNode that had to take over early does not know yet whether the block is lost.
-  if (unplaced && shares_log_ && blocks_->AwaitsReports()) {
+  if (unplaced && shares_log_ &&
+      (blocks_->AwaitsReports() || datanodes_->Counts().AllAreSilent())) {
     return UnavailableError(
         "Zero blocklocations for " + path +
             ". Not all DataNodes have reported to this NameNode yet: try again.",
