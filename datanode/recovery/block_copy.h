@@ -12,10 +12,10 @@
 
 #include "common/concurrent/executor.h"
 #include "common/concurrent/mutex.h"
+#include "common/concurrent/stream_pool.h"
 #include "common/protocol/datanode_protocol.h"
 #include "datanode/storage/epoch_orders.h"
 #include "datanode/transfer/peer_connection.h"
-#include "datanode/transfer/stream_pool.h"
 #include "datanode/transfer/transfer_context.h"
 
 namespace tusk::datanode {

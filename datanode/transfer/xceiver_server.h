@@ -19,10 +19,10 @@
 
 #include "common/base/status.h"
 #include "common/concurrent/mutex.h"
+#include "common/concurrent/stream_pool.h"
 #include "common/net/listener_pause.h"
 #include "common/net/socket.h"
 #include "datanode/transfer/peer_connection.h"
-#include "datanode/transfer/stream_pool.h"
 #include "datanode/transfer/transfer_context.h"
 
 namespace tusk::datanode {

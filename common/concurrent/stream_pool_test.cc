@@ -1,4 +1,4 @@
-#include "datanode/transfer/stream_pool.h"
+#include "common/concurrent/stream_pool.h"
 
 #include <pthread.h>
 
@@ -7,7 +7,7 @@
 #include "common/testing/eventually.h"
 #include "common/testing/status_matchers.h"
 
-namespace tusk::datanode {
+namespace tusk {
 namespace {
 
 using namespace std::chrono_literals;
@@ -38,4 +38,4 @@ TEST(StreamPoolTest, GoesOnWhereTheSystemGivesNoThread) {
 }
 
 }  // namespace
-}  // namespace tusk::datanode
+}  // namespace tusk

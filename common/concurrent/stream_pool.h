@@ -18,7 +18,7 @@
 #include "common/base/status.h"
 #include "common/concurrent/mutex.h"
 
-namespace tusk::datanode {
+namespace tusk {
 
 class StreamPool {
  public:
@@ -48,4 +48,4 @@ class StreamPool {
   std::list<std::thread> ended_ GUARDED_BY(mu_);  // to be joined
 };
 
-}  // namespace tusk::datanode
+}  // namespace tusk

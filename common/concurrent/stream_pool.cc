@@ -1,10 +1,10 @@
-#include "datanode/transfer/stream_pool.h"
+#include "common/concurrent/stream_pool.h"
 
 #include <utility>
 
 #include "common/concurrent/start_thread.h"
 
-namespace tusk::datanode {
+namespace tusk {
 namespace {
 constexpr Duration kIdleEnd = std::chrono::seconds(10);
 }  // namespace
@@ -84,4 +84,4 @@ int StreamPool::busy() const {
   return static_cast<int>(threads_.size()) - idle_ + static_cast<int>(queue_.size());
 }
 
-}  // namespace tusk::datanode
+}  // namespace tusk
