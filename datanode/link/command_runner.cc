@@ -21,7 +21,10 @@ void CommandRunner::Do(const NamenodeCommand& command, const EpochOrdersPtr& ord
     deps_.copies->Start(*repair, orders);
   } else if (const auto* invalidate = std::get_if<InvalidateBlocks>(&command.work)) {
     if (invalidate->pool_id == deps_.store->identity().block_pool_id) {
-      deps_.store->Invalidate(invalidate->blocks, orders, invalidate->first_unread);
+      deps_.store->Invalidate(
+          invalidate->blocks, orders,
+          [has_answered = deps_.has_answered, first_unread = invalidate->first_unread](
+              BlockId block) { return has_answered(block, first_unread); });
     }
   } else if (const auto* recover = std::get_if<RecoverBlock>(&command.work)) {
     const Status started = deps_.start_recovery(

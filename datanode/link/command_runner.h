@@ -30,13 +30,15 @@ class CommandRunner {
     Start start_recovery;
     std::function<void(const BlockSynchronization&)> recovered;
     std::function<void(uint64_t epoch)> epoch_taken;
+    std::function<bool(BlockId block, uint64_t first_unread)> has_answered;  // EventLog's
   };
 
   explicit CommandRunner(Deps deps);
   ~CommandRunner() { Stop(); }
 
-  // These three are the EpochGate's.
+  // These four are the EpochGate's.
   bool NoteEpoch(uint64_t epoch) { return gate_.NoteEpoch(epoch); }
+  void RetryStoring() { gate_.RetryStoring(); }
   uint64_t epoch() const { return gate_.epoch(); }
   bool Run(const NamenodeCommand& command) { return gate_.Run(command); }
 

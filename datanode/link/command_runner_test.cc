@@ -29,6 +29,7 @@ class CommandRunnerTest : public StoreTest {
     };
     deps.recovered = [](const BlockSynchronization&) {};
     deps.epoch_taken = [this](uint64_t epoch) { taken_.push_back(epoch); };
+    deps.has_answered = [](BlockId, uint64_t) { return false; };
     runner_ = std::make_unique<CommandRunner>(std::move(deps));
   }
 
@@ -110,6 +111,16 @@ TEST_F(CommandRunnerTest, AfterARestartAnOlderEpochIsStillRefusedAndTheSameOneMa
   EXPECT_TRUE(runner_->NoteEpoch(5));
   deletions_.RunAll();
   EXPECT_THAT(taken_, ElementsAre(5, 5));
+}
+
+TEST_F(CommandRunnerTest, ALateWriteOfAnOlderEpochDoesNotReplaceTheNewerOne) {
+  for (const uint64_t epoch : {6, 5}) store_->StoreEpoch(epoch, [](const Status&) {});
+  deletions_.RunAll();
+  runner_->Stop();
+  store_.reset();
+  env_.Crash();
+  Start();
+  EXPECT_EQ(store_->epoch_found(), 6u);
 }
 
 TEST_F(CommandRunnerTest, AnEpochThatCannotBeStoredDoesNotCount) {

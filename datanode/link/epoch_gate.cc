@@ -28,7 +28,7 @@ bool EpochGate::NoteEpoch(uint64_t epoch) {
       }
       return false;
     }
-    if (epoch == epoch_ && stage_ != Stage::kHeardOf) return true;
+    if (epoch == epoch_ && stage_ != Stage::kFound) return true;
     epoch_ = epoch;
     stage_ = Stage::kStoring;
     waiting_.clear();  // of an epoch that never counted
@@ -40,20 +40,36 @@ bool EpochGate::NoteEpoch(uint64_t epoch) {
     deps_.end_dropped();
     older.reset();  // OlderEnded follows here, or when the last order under way is done
   }
+  Store(epoch);
+  return true;
+}
+
+void EpochGate::RetryStoring() {
+  uint64_t epoch = 0;
+  {
+    MutexLock lock(mu_);
+    if (stage_ != Stage::kNotStored) return;
+    stage_ = Stage::kStoring;
+    epoch = epoch_;
+  }
+  Store(epoch);
+}
+
+void EpochGate::Store(uint64_t epoch) {
   deps_.store_epoch(epoch, [this, epoch, guard = guard_](const Status& status) {
     guard->Wrap([&] { Stored(epoch, status); })();
   });
-  return true;
 }
 
 void EpochGate::Stored(uint64_t epoch, const Status& status) {
   {
     MutexLock lock(mu_);
     if (epoch != epoch_) return;  // a higher one is being stored
-    stage_ = status.ok() ? Stage::kStored : Stage::kHeardOf;
+    stage_ = status.ok() ? Stage::kStored : Stage::kNotStored;
   }
   if (status.ok()) return TakeWhenSettled();
-  LOG_ERROR("epoch not stored, tried again with the next order epoch={} error={}", epoch, status);
+  LOG_ERROR("epoch not stored, tried again with the next heartbeat epoch={} error={}", epoch,
+            status);
 }
 
 void EpochGate::OlderEnded() {

@@ -43,6 +43,8 @@ class EpochGate {
 
   // A NameNode serves in `epoch`. False when a higher one is known: it will be ignored.
   bool NoteEpoch(uint64_t epoch) EXCLUDES(mu_);
+  // To be called from time to time: writes the epoch again if that has failed.
+  void RetryStoring() EXCLUDES(mu_);
   // The highest that is known; 0: none.
   uint64_t epoch() const EXCLUDES(mu_);
 
@@ -53,13 +55,15 @@ class EpochGate {
 
  private:
   enum class Stage : uint8_t {
-    kHeardOf,  // nothing is done about it yet
-    kStoring,  // the volumes are writing it
-    kStored,   // it waits until the orders of older epochs have ended
+    kFound,      // It is from before the start, and its NameNode has not appeared yet.
+    kStoring,    // the volumes are writing it
+    kNotStored,  // That has failed; its orders wait on.
+    kStored,     // it waits until the orders of older epochs have ended
     kMarking,
     kTaken,
   };
 
+  void Store(uint64_t epoch) EXCLUDES(mu_);
   void Stored(uint64_t epoch, const Status& status) EXCLUDES(mu_);
   void OlderEnded() EXCLUDES(mu_);
   void TakeWhenSettled() EXCLUDES(mu_);
@@ -67,7 +71,7 @@ class EpochGate {
   const Deps deps_;
   mutable Mutex mu_;
   uint64_t epoch_ GUARDED_BY(mu_);
-  Stage stage_ GUARDED_BY(mu_) = Stage::kHeardOf;
+  Stage stage_ GUARDED_BY(mu_) = Stage::kFound;
   // Of the epoch taken last; those of `epoch_` once that is taken.
   std::shared_ptr<EpochOrders> orders_ GUARDED_BY(mu_);
   int ending_ GUARDED_BY(mu_) = 0;                       // dropped orders that are not at their end

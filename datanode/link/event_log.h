@@ -34,7 +34,8 @@ class EventLog final : public ReplicaListener {
   void OnRepaired(const Block& block, const std::string& storage_id) override;
   void OnDeleted(const Block& block, const std::string& storage_id) override;
   void OnBadReplica(const Block& block, const std::string& storage_id) override;
-  bool HasAnswered(BlockId block, uint64_t first_unread) const override EXCLUDES(mu_);
+  // Whether an order to delete has its answer already: see InvalidateBlocks::first_unread.
+  bool HasAnswered(BlockId block, uint64_t first_unread) const EXCLUDES(mu_);
   // A replica of another DataNode.
   void AddBad(const BadReplica& bad) EXCLUDES(mu_);
 

@@ -214,6 +214,7 @@ void NamenodeLink::OnAccepted(const GrpcStreamPtr& stream, const RegistrationAcc
         MutexLock lock2(mu_);
         heartbeat_due_ = true;
       }
+      deps_.commands->RetryStoring();
       Pump();
     });
   }

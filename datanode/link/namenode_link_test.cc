@@ -122,6 +122,7 @@ class NamenodeLinkTest : public testing::Test {
     commands.store = store_.get();
     commands.copies = &copies_;
     commands.epoch_taken = [this](uint64_t epoch) { events_.AddEpochTaken(epoch); };
+    commands.has_answered = std::bind_front(&EventLog::HasAnswered, &events_);
     commands_ = std::make_unique<CommandRunner>(std::move(commands));
     session_ = std::make_unique<Session>(this);
   }

@@ -306,6 +306,7 @@ void DatanodeServer::Impl::MakeCommands() {
   };
   deps.recovered = [this](const BlockSynchronization& result) { TellNamenodes(result); };
   deps.epoch_taken = [this](uint64_t epoch) { events_.AddEpochTaken(epoch); };
+  deps.has_answered = std::bind_front(&EventLog::HasAnswered, &events_);
   commands_ = std::make_unique<CommandRunner>(std::move(deps));
 }
 

@@ -22,8 +22,6 @@ class ReplicaListener {
   virtual void OnDeleted(const Block& block, const std::string& storage_id) = 0;
   // Its checksums or lengths are wrong.
   virtual void OnBadReplica(const Block& block, const std::string& storage_id) = 0;
-  // Whether an order to delete has its answer already: see InvalidateBlocks::first_unread.
-  virtual bool HasAnswered(BlockId /*block*/, uint64_t /*first_unread*/) const { return false; }
 };
 
 }  // namespace tusk::datanode

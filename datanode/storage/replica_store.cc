@@ -396,11 +396,11 @@ int64_t ReplicaStore::replica_count() const {
 }
 
 void ReplicaStore::Invalidate(const std::vector<Block>& blocks, const EpochOrdersPtr& orders,
-                              uint64_t first_unread) {
+                              const Answered& answered) {
   for (const Block& block : blocks) {
     const ReplicaPtr replica = FindReplica(block.id);
     ExecutorOf(replica == nullptr ? nullptr : replica->volume())->Post(guard_.Wrap([=, this] {
-      InvalidateOne(block, orders, first_unread);
+      InvalidateOne(block, orders, answered);
     }));
   }
 }
@@ -464,16 +464,15 @@ Executor* ReplicaStore::ExecutorOf(const Volume* volume) const {
 }
 
 void ReplicaStore::InvalidateOne(const Block& block, const EpochOrdersPtr& orders,
-                                 uint64_t first_unread) {
+                                 const Answered& answered) {
   // Asked before the claim, which would stop the writer of a new copy, and again after its wait.
-  const auto answered = [&] { return deps_.listener->HasAnswered(block.id, first_unread); };
-  if (orders->dropped() || answered()) return;
+  if (orders->dropped() || answered(block.id)) return;
   StatusOr<Claim> claim = ClaimWithoutWriter(block.id);
   if (!claim.ok()) {
     LOG_WARN("replica not removed yet block={} error={}", BlockName(block), claim.status());
-    return Invalidate({block}, orders, first_unread);
+    return Invalidate({block}, orders, answered);
   }
-  if (answered()) return;
+  if (answered(block.id)) return;
   // The NameNode waits for an answer to each: until then it gives us no copy of the block.
   const ReplicaPtr replica = FindReplica(block.id);
   if (replica == nullptr) return deps_.listener->OnDeleted(block, "");

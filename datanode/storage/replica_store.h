@@ -203,9 +203,11 @@ class ReplicaStore {
 
   // ---- the NameNode -----------------------------------------------------------------------------
   // Removes these replicas in the background, unless ours has a newer generation stamp or the
-  // orders are dropped before.
+  // orders are dropped before. `answered` is asked just before a replica goes: an order that merely
+  // repeats an answered one must spare the copy that may have come since.
+  using Answered = std::function<bool(BlockId)>;
   void Invalidate(const std::vector<Block>& blocks, const EpochOrdersPtr& orders,
-                  uint64_t first_unread = 0);
+                  const Answered& answered);
   // The highest epoch that the volumes knew when they were opened; 0: none.
   uint64_t epoch_found() const;
   // Keeps the epoch on every volume that works, each on the thread of its disk, then calls `done`:
@@ -274,7 +276,7 @@ class ReplicaStore {
   bool ReconcileFound(Volume* volume, const FoundReplica& found);
   bool ReconcileMissing(Volume* volume, BlockId id);
   Status StoreEpochOn(Volume* volume, uint64_t epoch);
-  void InvalidateOne(const Block& block, const EpochOrdersPtr& orders, uint64_t first_unread);
+  void InvalidateOne(const Block& block, const EpochOrdersPtr& orders, const Answered& answered);
   void TellAgain(const Replica& replica);  // what the listener knows may be out of date
   void NoteDiskError(Volume* volume, const Status& status) EXCLUDES(mu_);
 

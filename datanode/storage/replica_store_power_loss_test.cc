@@ -36,7 +36,7 @@ class PowerLossTest : public StoreTest {
     RETURN_IF_ERROR(PlayCopies());
     // May be gone from here on.
     promises_.erase(4);
-    store_->Invalidate({{BlockId(4), GenerationStamp(1001), 2000}}, orders_);
+    store_->Invalidate({{BlockId(4), GenerationStamp(1001), 2000}}, orders_, NotAnswered);
     deletions_.RunAll();
     return Status::Ok();
   }

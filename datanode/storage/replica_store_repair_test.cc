@@ -70,7 +70,7 @@ TEST_F(RepairTest, AReplicaThatIsWrittenOrRemovedMeanwhileIsLeftAlone) {
   }
   EXPECT_OK(ReadBack(1, 1002));
   ASSERT_OK_AND_ASSIGN(copy, GoodCopy());
-  store_->Invalidate({{BlockId(1), GenerationStamp(1002), kBytes}}, orders_);
+  store_->Invalidate({{BlockId(1), GenerationStamp(1002), kBytes}}, orders_, NotAnswered);
   deletions_.RunAll();
   EXPECT_THAT(store_->Replace(std::move(copy)), HasCode(Code::kAborted));
   EXPECT_FALSE(env_.Exists(kDataFile));

@@ -213,7 +213,7 @@ TEST_F(ReplicaStoreTest, InvalidationSparesANewerReplica) {
   ASSERT_OK(Put(1, 10, 1005));
   ASSERT_OK(Put(2, 10, 1005));
   listener_.Take();
-  store_->Invalidate({TestBlock(1, 1004).block, TestBlock(2, 1005).block}, orders_);
+  store_->Invalidate({TestBlock(1, 1004).block, TestBlock(2, 1005).block}, orders_, NotAnswered);
   deletions_.RunAll();
   EXPECT_THAT(listener_.Take(), ElementsAre("received blk_1_1005 10", "deleted blk_2_1005 10"));
   EXPECT_OK(ReadBack(1, 1005));
@@ -223,7 +223,7 @@ TEST_F(ReplicaStoreTest, InvalidationSparesANewerReplica) {
 
 TEST_F(ReplicaStoreTest, InvalidationOfWhatIsNotHereIsAnswered) {
   Start();
-  store_->Invalidate({TestBlock(7, 1004).block}, orders_);
+  store_->Invalidate({TestBlock(7, 1004).block}, orders_, NotAnswered);
   deletions_.RunAll();
   EXPECT_THAT(listener_.Take(), ElementsAre("deleted blk_7_1004 " +
                                             std::to_string(TestBlock(7, 1004).block.num_bytes)));
@@ -234,7 +234,7 @@ TEST_F(ReplicaStoreTest, DroppedOrdersDeleteNothingAndEndWhenTheLastIsLookedAt) 
   ASSERT_OK(Put(1, 10));
   bool ended = false;
   auto orders = std::make_shared<EpochOrders>([&] { ended = true; });
-  store_->Invalidate({TestBlock(1, 1001).block}, orders);
+  store_->Invalidate({TestBlock(1, 1001).block}, orders, NotAnswered);
   orders->Drop();
   orders.reset();
   EXPECT_FALSE(ended);
@@ -247,7 +247,7 @@ TEST_F(ReplicaStoreTest, AnOpenReaderOutlivesInvalidation) {
   Start();
   ASSERT_OK(Put(1, 1000));
   ASSERT_OK_AND_ASSIGN(const ReplicaReader reader, store_->OpenForRead(TestBlock(1, 1001)));
-  store_->Invalidate({TestBlock(1, 1001).block}, orders_);
+  store_->Invalidate({TestBlock(1, 1001).block}, orders_, NotAnswered);
   deletions_.RunAll();
   std::string bytes(1000, '\0');
   ASSERT_OK(reader.data->ReadAt(0, bytes.data(), bytes.size()));

@@ -102,6 +102,10 @@ class MemoryIndexes {
   std::map<std::string, std::shared_ptr<MemoryStore>> stores_;
 };
 
+inline bool NotAnswered(BlockId /*block*/) {
+  return false;
+}
+
 class StoreTest : public testing::Test {
  protected:
   StatusOr<std::unique_ptr<ReplicaStore>> OpenStore(std::vector<VolumeSpec> volumes = {{"/d1"}}) {

@@ -99,7 +99,8 @@ Status Volume::Format(StorageIdentity identity) {
 }
 
 Status Volume::StoreEpoch(uint64_t epoch) {
-  return WriteEpochFile(env_, EpochPath(), epoch);
+  epoch_stored_ = std::max({epoch_stored_, epoch_found_, epoch});
+  return WriteEpochFile(env_, EpochPath(), epoch_stored_);
 }
 
 Status Volume::OpenPool(const OpenIndex& open_index) {

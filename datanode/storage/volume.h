@@ -65,6 +65,7 @@ class Volume {
   // The highest epoch noted here before it was opened; 0: none.
   uint64_t epoch_found() const { return epoch_found_; }
   // Durable when it returns Ok.
+  // On the thread of the disk. Calls may come out of order: the file keeps the highest epoch.
   Status StoreEpoch(uint64_t epoch);
   // Makes the pool's folders, empties tmp, opens the index.
   Status OpenPool(const OpenIndex& open_index);
@@ -124,6 +125,7 @@ class Volume {
   std::optional<StorageIdentity> identity_;
   std::string storage_id_;
   uint64_t epoch_found_ = 0;
+  uint64_t epoch_stored_ = 0;
   std::unique_ptr<ReplicaIndex> index_;
 
   FolderSync folder_sync_;

@@ -119,7 +119,7 @@ TEST_F(VolumeScannerTest, WhatIsRemovedUnderItsHandsIsNotBad) {
   ASSERT_OK(Put(1, 3 * kMiB));
   StartScanner();
   ASSERT_OK(env_.Corrupt(std::string(kFolder) + "blk_1", 5 * kMiB / 2));
-  store_->Invalidate({{BlockId(1), GenerationStamp(1001), 3 * kMiB}}, orders_);
+  store_->Invalidate({{BlockId(1), GenerationStamp(1001), 3 * kMiB}}, orders_, NotAnswered);
   deletions_.RunAll();
   listener_.Take();
   Pass(seconds(5));
