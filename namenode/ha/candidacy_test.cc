@@ -30,5 +30,14 @@ TEST(CandidacyTest, AnAbstentionOutlastsThePresentTurnAndEndsWithTheNextOrInTime
   EXPECT_TRUE(candidacy.Stands(At(2), true));
 }
 
+TEST(CandidacyTest, LateNewsOfThePresentTurnDoesNotLetItIntoAPlannedChange) {
+  Candidacy candidacy;
+  candidacy.NoteActive(At(0), 3);
+  candidacy.Abstain(At(5));
+  candidacy.NoteActive(At(5), 4);
+  EXPECT_FALSE(candidacy.Stands(At(5) + std::chrono::milliseconds(900), /*can_serve=*/true));
+  EXPECT_TRUE(candidacy.Stands(At(6), true));
+}
+
 }  // namespace
 }  // namespace tusk::namenode

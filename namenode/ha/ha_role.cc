@@ -18,6 +18,10 @@ Status Unconfirmed() {
   return Refusal("The JournalNodes do not confirm the NameNode's turn: wait, or see their logs.");
 }
 
+Status InSafeMode(const Namesystem& namesystem) {
+  return Refusal("The NameNode is in safemode. " + namesystem.SafeModeTip());
+}
+
 }  // namespace
 
 HaRole::HaRole(Dependencies dependencies)
@@ -34,7 +38,6 @@ HaRole::HaRole(Dependencies dependencies)
                      [this] {
                        LOG_INFO("the shared edit log is caught up last_txid={}",
                                 deps_.namesystem->last_txid());
-                       caught_up_ = true;
                        deps_.blocks->Follow();
                      },
                  .on_needs_image = deps_.on_needs_image,
@@ -63,17 +66,19 @@ RoleState HaRole::state() const {
 
 Status HaRole::CheckReady() const {
   if (state() == RoleState::kUnconfirmed) return Unconfirmed();
+  if (deps_.namesystem->InManualSafeMode()) return InSafeMode(*deps_.namesystem);
   RETURN_IF_ERROR(CheckCanServe());
-  if (deps_.journal->reachable()) return Status::Ok();
-  return Refusal("The NameNode reaches no majority of the JournalNodes: check its network.");
+  if (deps_.journal->reachable() && !follower_.cannot_read()) return Status::Ok();
+  return Refusal(
+      "The NameNode reaches no majority of the JournalNodes, or cannot read them: see its log.");
 }
 
 Status HaRole::CheckCanServe() const {
   const Namesystem& namesystem = *deps_.namesystem;
-  if (!caught_up_) return Refusal("The NameNode has not read the shared edit log to its end yet.");
-  if (namesystem.InSafeMode() && !namesystem.InManualSafeMode()) {
-    return Refusal("The NameNode is in safemode. " + namesystem.SafeModeTip());
+  if (!follower_.end_reached() || follower_.lags()) {
+    return Refusal("The NameNode has not read the shared edit log to its end yet.");
   }
+  if (namesystem.InSafeMode() && !namesystem.InManualSafeMode()) return InSafeMode(namesystem);
   return deps_.blocks->CheckHearsDatanodes();
 }
 
@@ -86,7 +91,8 @@ void HaRole::Look() {
 }
 
 void HaRole::LookAfterCandidacy() {
-  const bool stands = caught_up_ && candidacy_.Stands(deps_.clock->Now(), CheckCanServe().ok());
+  const bool stands =
+      follower_.end_reached() && candidacy_.Stands(deps_.clock->Now(), CheckCanServe().ok());
   if (phase_ == Phase::kStandby && stands) return TakeEpoch();
   // A candidacy that somebody has asked for goes on.
   if (phase_ == Phase::kCandidate && !stands && waiting_.empty()) deps_.journal->GiveUp();
@@ -207,7 +213,6 @@ void HaRole::StayStandby(const Status& why) {
 void HaRole::Follow() {
   phase_.store(Phase::kStandby, std::memory_order_release);
   if (!std::exchange(paused_, false)) return;
-  caught_up_ = false;
   follower_.Start();
 }
 

@@ -10,7 +10,7 @@
 //   standby
 //
 // Who is to be active is decided outside, or by the journal: where that gives turns for as long as
-// their holder lives, each standby that is ready asks for one. In any case the journal sees to it
+// their holder lives, each standby that can serve asks for one. In any case the journal sees to it
 // that only one writes. One that was shut out hears it with its next edit. What it had applied and
 // not made durable cannot be taken back in memory, so its process ends then, or executes itself
 // again (Namesystem's on_fatal).
@@ -84,7 +84,8 @@ class HaRole {
 
   // Takes no lock.
   RoleState state() const;
-  // Ok when a standby could do an active one's work now; else what it lacks.
+  // Whether an active one that works should hand over to us; else why not. Beyond CheckCanServe that
+  // takes a majority of the journals and, as in Hadoop, no safe mode of the operator's.
   Status CheckReady() const;
 
   // `done`: Ok once we are; also when we were before. kServiceFailed says why not.
@@ -113,7 +114,8 @@ class HaRole {
     kLeaving,
   };
 
-  // All of CheckReady but the journals: whoever misses those cannot win, and so may always ask.
+  // Whether we know the namespace and the DataNodes well enough to answer clients; else what we lack.
+  // It decides whether we ask for a turn by ourselves. Who misses the journals may ask, and will not win.
   Status CheckCanServe() const;
 
   // All of these run on the executor.
@@ -135,8 +137,7 @@ class HaRole {
 
   const Dependencies deps_;
   std::atomic<Phase> phase_{Phase::kStandby};
-  std::atomic<bool> caught_up_{false};  // with the log, since it last began to follow
-  std::atomic<bool> proving_{false};    // that the log is still ours
+  std::atomic<bool> proving_{false};  // that the log is still ours
   StandbyCalls calls_;
   LogFollower follower_;
   TimerHandle timer_;

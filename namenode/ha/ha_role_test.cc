@@ -51,6 +51,23 @@ TEST_F(HaRoleTest, AStandbyAppliesWhatTheActiveLogs) {
   EXPECT_EQ(b_.role_->state(), RoleState::kStandby);
 }
 
+TEST_F(HaRoleTest, AStandbyThatHasFallenFarBehindIsNotReadyUntilItHasReadTheRest) {
+  b_.CatchUp();
+  for (int i = 0; i < 500; ++i)
+    ASSERT_OK(a_.ns_->Mkdirs(a_.Super(), "/d" + std::to_string(i), {0755}, true));
+  a_.Settle();
+  const TxId read = b_.ns_->last_txid();
+  b_.timer_.Advance(std::chrono::milliseconds(100));
+  b_.journal_executor_.RunAll();
+  b_.executor_.RunAll();
+  ASSERT_GT(b_.ns_->last_txid(), read);
+  EXPECT_OK(b_.role_->CheckReady());
+  b_.clock_.Advance(seconds(2));
+  EXPECT_THAT(b_.role_->CheckReady(), MessageContains("to its end"));
+  b_.Settle();
+  EXPECT_OK(b_.role_->CheckReady());
+}
+
 TEST_F(HaRoleTest, AStandbyTakesNoChanges) {
   EXPECT_THAT(b_.Create("/f"), HasReason(Reason::kStandby));
   EXPECT_THAT(b_.ns_->RenewLease("c1"), HasReason(Reason::kStandby));

@@ -13,6 +13,7 @@ namespace {
 constexpr Duration kLookInterval = std::chrono::milliseconds(10);
 constexpr Duration kLongestPause = std::chrono::milliseconds(80);  // while nothing is logged
 constexpr Duration kRetryPause = std::chrono::seconds(1);
+constexpr Duration kLagLimit = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -44,6 +45,21 @@ void LogFollower::Pause(std::function<void()> paused) {
     }
   }
   paused();
+}
+
+bool LogFollower::end_reached() const {
+  MutexLock lock(mu_);
+  return end_reached_;
+}
+
+bool LogFollower::lags() const {
+  MutexLock lock(mu_);
+  return running_ && deps_.clock->Now() > lags_from_;
+}
+
+bool LogFollower::cannot_read() const {
+  MutexLock lock(mu_);
+  return running_ && unreachable_;
 }
 
 void LogFollower::Look() {
@@ -86,6 +102,8 @@ void LogFollower::Take(const StatusOr<LoggedEdits>& edits) {
   {
     MutexLock lock(mu_);
     if (at_end) first_end = !std::exchange(end_reached_, true);
+    if (edits.ok())
+      lags_from_ = at_end ? TimePoint::max() : std::min(lags_from_, deps_.clock->Now() + kLagLimit);
     first_error = !std::exchange(unreachable_, !edits.ok()) && !edits.ok();
     // Edits gather until the next look: a read for each batch would cost as much as writing it.
     pause_ = at_end && edits->empty() ? std::min(2 * pause_, kLongestPause) : kLookInterval / 2;

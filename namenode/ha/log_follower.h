@@ -48,6 +48,13 @@ class LogFollower {
   void ReadUpTo(TxId end, std::function<void(Status)> done);
   void Stop();
 
+  // Whether the end of the log was reached since Start.
+  bool end_reached() const EXCLUDES(mu_);
+  // Whether reads have brought edits for over a second without reaching the end again.
+  bool lags() const EXCLUDES(mu_);
+  // Whether the last read has failed.
+  bool cannot_read() const EXCLUDES(mu_);
+
  private:
   void Look() EXCLUDES(mu_);
   void Read(std::function<void(StatusOr<LoggedEdits>)> next);
@@ -57,11 +64,12 @@ class LogFollower {
 
   const Dependencies deps_;
 
-  Mutex mu_;
+  mutable Mutex mu_;
   bool running_ GUARDED_BY(mu_) = false;
   bool reading_ GUARDED_BY(mu_) = false;
   bool end_reached_ GUARDED_BY(mu_) = false;
-  bool unreachable_ GUARDED_BY(mu_) = false;  // logged
+  TimePoint lags_from_ GUARDED_BY(mu_) = TimePoint::max();
+  bool unreachable_ GUARDED_BY(mu_) = false;  // The last read has failed, and that is logged.
   TimePoint next_try_ GUARDED_BY(mu_);
   Duration pause_ GUARDED_BY(mu_){std::chrono::milliseconds(5)};  // before the next read
   std::function<void()> paused_ GUARDED_BY(mu_);

@@ -44,18 +44,11 @@ void AddTransition(const char* method, HaRole* role, Namesystem* namesystem,
   });
 }
 
-Status GetStatus(const HaRole* role, const Namesystem& namesystem,
-                 GetServiceStatusResponseProto* out) {
+Status GetStatus(const HaRole* role, GetServiceStatusResponseProto* out) {
   if (role == nullptr) return NotEnabled();
   const RoleState state = role->state();
   out->set_state(state == RoleState::kActive ? ACTIVE : STANDBY);
-  std::string missing;
-  if (state != RoleState::kActive) {
-    // As in Hadoop, the operator's safe mode stands in the way of a planned change.
-    missing = namesystem.InManualSafeMode()
-                  ? "The NameNode is in safemode. " + namesystem.SafeModeTip()
-                  : role->CheckReady().message();
-  }
+  const std::string missing = state == RoleState::kActive ? "" : role->CheckReady().message();
   out->set_readytobecomeactive(missing.empty());
   if (!missing.empty()) out->set_notreadyreason(missing);
   return Status::Ok();
@@ -68,7 +61,7 @@ RpcProtocol HaServiceProtocol(HaRole* role, Namesystem* namesystem) {
   protocol.Register<GetServiceStatusRequestProto, GetServiceStatusResponseProto>(
       "getServiceStatus", [=](RpcCall& call, const auto&, auto* out) {
         call.SkipReplyGate();
-        return GetStatus(role, *namesystem, out);
+        return GetStatus(role, out);
       });
   protocol.Register<MonitorHealthRequestProto, MonitorHealthResponseProto>(
       "monitorHealth", [=](RpcCall& call, const auto&, auto*) -> Status {

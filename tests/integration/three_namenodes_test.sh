@@ -20,19 +20,7 @@ tusk "${third[@]}" >"$cluster/logs/third.log" 2>&1 &
 at_finish+=("kill -9 $!")
 
 active() { tusk haadmin -getAllServiceState | awk '$2 == "active" {print "nn" NR}'; }
-last_edit() {
-  python3 -c 'import json, sys, urllib.request
-beans = json.load(urllib.request.urlopen(f"http://{sys.argv[1]}/jmx"))["beans"]
-print(*[bean["LastWrittenTransactionId"] for bean in beans if "LastWrittenTransactionId" in bean])' \
-    "$(conf_value "dfs.namenode.http-address.ns1.$1")"
-}
-# A standby that has not read of the present turn yet would take it for the next one.
-all_follow() {
-  local last
-  last=$(last_edit nn1) && [ "$(last_edit nn2)" = "$last" ] && [ "$(last_edit nn3)" = "$last" ]
-}
 for next in nn3 nn1 nn2 nn3 nn2 nn1; do
-  eventually 20 all_follow
   eventually 20 tusk haadmin -failover "$(active)" $next
   expect_equal "$(active)" $next "the active one"
 done

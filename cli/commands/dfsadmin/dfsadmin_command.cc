@@ -262,6 +262,14 @@ int RunOnAll(const AdminCommand& command, const Configuration& conf,
   return worst;
 }
 
+// Only an active NameNode releases replicas that are held back, and during a failover each may have
+// been a standby when it was told. A checked call goes to the active one, and waits until there is one.
+int ReleaseAtActive(ClientProtocol* nameservice) {
+  const Status released =
+      nameservice->SetSafeMode(SafeModeAction::kForceExit, /*checked=*/true).status();
+  return released.ok() ? kExitOk : Complain("safemode", released);
+}
+
 int RunDfsAdmin(Invocation& invocation) {
   if (invocation.args.empty()) {
     PrintAllUsage(stderr);
@@ -296,7 +304,13 @@ int RunDfsAdmin(Invocation& invocation) {
   if (command->goes_to_all) {
     const auto all = AllNamenodes(invocation.conf, (*fs)->uri());
     if (!all.ok()) return Complain(command->name, all.status());
-    if (!all->empty()) return RunOnAll(*command, invocation.conf, *all, words);
+    if (!all->empty()) {
+      const int code = RunOnAll(*command, invocation.conf, *all, words);
+      const bool releases =
+          command->run == &RunSafeMode && words == std::vector<std::string>{"forceExit"};
+      const int released = releases ? ReleaseAtActive((*fs)->protocol()) : kExitOk;
+      return code != kExitOk ? code : released;
+    }
   }
   return command->run({(*fs)->protocol(), ""}, words);
 }

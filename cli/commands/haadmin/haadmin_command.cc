@@ -176,7 +176,8 @@ Status ChangeOver(Namenodes* namenodes, const Words& words) {
   ASSIGN_OR_RETURN(HaServiceStub back, namenodes->Find(words.ids[0], kActivateLimit));
   const Status returned = back.TransitionToActive(words.force_manual);
   return taken.WithContext(returned.ok() ? words.ids[0] + " is active again"
-                                         : "none is active: " + returned.message());
+                                         : words.ids[0] + " has not become active again either (" +
+                                               returned.message() + "), see -getAllServiceState");
 }
 
 Status Failover(Namenodes* namenodes, const Words& words) {
