@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <set>
 #include <utility>
 
 #include "common/io/checksum.h"
@@ -21,6 +22,7 @@ constexpr int kFirstDatanode = kJournals + kNamenodes;
 constexpr int kFirstClient = kFirstDatanode + kDatanodes;
 constexpr int kNodes = kFirstClient + kClients;
 constexpr size_t kReplication = 2;
+constexpr Duration kDead = seconds(4);  // A DataNode that is silent for so long counts as dead.
 // What every seed has at least.
 constexpr int kFaults = 20;
 constexpr int kChangesOfRole = 3;
@@ -42,8 +44,7 @@ class ClusterRun final : public SimRun {
     pair[1]->SetOther(pair[0]);
     for (int i = kFirstDatanode; i < kFirstClient; ++i) {
       datanodes_.push_back(std::make_unique<SimDatanode>(
-          &world_, i, pair,
-          [this](const SimDatanode& datanode, const Block& block) { Deleting(datanode, block); }));
+          &world_, i, pair, std::bind_front(&ClusterRun::Deleting, this)));
       by_uuid_[datanodes_.back()->uuid()] = datanodes_.back().get();
     }
     for (const auto& datanode : datanodes_) datanode->SetOthers(&by_uuid_);
@@ -111,6 +112,7 @@ class ClusterRun final : public SimRun {
   // Those that stay have to lie where no order of an earlier active can reach them.
   void OrdersDeletion(const std::string& uuid, const Block& block, uint64_t epoch) {
     Tell(uuid + " is ordered to delete " + BlockName(block) + " in epoch " + std::to_string(epoch));
+    if (!by_uuid_.at(uuid)->HasEverStored(block.id)) never_arrived_.emplace(uuid, block.id);
     if (!living_.contains(block.id) || epoch <= 1) return;
     const bool one_is_safe = std::ranges::any_of(datanodes_, [&](const auto& other) {
       return other->uuid() != uuid && other->epoch() >= epoch &&
@@ -121,8 +123,12 @@ class ClusterRun final : public SimRun {
   }
 
   // Whether enough good ones of a living file are left elsewhere.
-  void Deleting(const SimDatanode& datanode, const Block& block) {
+  void Deleting(const SimDatanode& datanode, const Block& block, uint64_t epoch) {
     Tell(datanode.uuid() + " deletes " + BlockName(block));
+    if (epoch < datanode.marked_epoch()) {
+      Violated(datanode.uuid() + " deletes " + BlockName(block) +
+               " by an order from before its mark");
+    }
     const auto living = living_.find(block.id);
     if (living == living_.end() || living->second != block) return;
     Count("+ replicas too many deleted");
@@ -132,7 +138,10 @@ class ClusterRun final : public SimRun {
       const auto found = other->replicas().find(block.id);
       if (found != other->replicas().end() && found->second == block) ++left;
     }
-    if (left < kReplication) {
+    // A DataNode of a pipeline that has reported nothing is told to delete what it may have. If the
+    // replica comes just then, the block has no fewer afterwards than anybody had counted on.
+    const bool counted_on = never_arrived_.erase({datanode.uuid(), block.id}) == 0;
+    if (left < (counted_on ? kReplication : 1)) {
       Violated(datanode.uuid() + " deletes " + BlockName(block) + ", of which " +
                std::to_string(left) + " are left");
     }
@@ -140,7 +149,7 @@ class ClusterRun final : public SimRun {
 
   void Fault() {
     const Duration time = world_.Between(milliseconds(100), seconds(6));
-    switch (world_.random().Below(16)) {
+    switch (world_.random().Below(18)) {
       case 0:
       case 1:
         Count("NameNodes killed");
@@ -179,6 +188,16 @@ class ClusterRun final : public SimRun {
         }
         return;
       }
+      case 10:
+        Count("DataNodes with a slow disk");
+        return AnyDatanode().SlowDown(time);
+      case 11: {
+        Count("DataNodes that count as dead while their orders wait");
+        SimDatanode& datanode = AnyDatanode();
+        datanode.SlowDown(2 * kDead);
+        return world_.After(-1, seconds(1),
+                            [this, node = datanode.node()] { CutOff(node, kDead + seconds(1)); });
+      }
       default:
         return world_.random().OneIn(2) ? FaultOfJournal(time) : FaultOfNetwork(time);
     }
@@ -216,6 +235,27 @@ class ClusterRun final : public SimRun {
                         " replicas, though all is well");
       }
     }
+    for (const auto& namenode : namenodes_) ExpectTrueReplicas(*namenode);
+  }
+
+  // What a NameNode believes wrongly does no harm until it decides something, so it is looked at here.
+  void ExpectTrueReplicas(const SimNamenode& namenode) {
+    const namenode::BlockManager& blocks = namenode.blocks();
+    // An order for a replica that never arrived is answered only when its NameNode is active again.
+    if (blocks.Stats().pending_deletion_blocks > 0 && !namenode.has_stepped_down())
+      Violated(namenode.name() + " awaits deletions for ever");
+    for (const auto& [id, block] : living_) {
+      std::set<std::string> believed, holders;
+      for (const DatanodeInfo& location : blocks.Locate(block, 0, "").locations)
+        believed.insert(location.id.uuid);
+      for (const auto& [uuid, datanode] : by_uuid_) {
+        if (datanode->replicas().contains(id)) holders.insert(uuid);
+      }
+      if (believed == holders) continue;
+      std::string wrong = namenode.name() + " wrongly believes " + BlockName(block) + " to lie on";
+      for (const std::string& uuid : believed) wrong += " " + uuid;
+      return Violated(wrong);
+    }
   }
 
   std::string Dump(SimNamenode& namenode) {
@@ -237,6 +277,7 @@ class ClusterRun final : public SimRun {
   int active_ = 0;
   int changes_ = 0;
   std::map<BlockId, Block> living_;  // of closed files that nobody has asked to delete
+  std::set<std::pair<std::string, BlockId>> never_arrived_;  // when their deletion was ordered
   std::vector<std::unique_ptr<SimNamenode>> namenodes_;
   std::vector<std::unique_ptr<SimDatanode>> datanodes_;
   std::map<std::string, SimDatanode*> by_uuid_;

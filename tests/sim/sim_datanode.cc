@@ -14,11 +14,12 @@ using std::chrono::seconds;
 
 constexpr Duration kHeartbeat = milliseconds(300);
 constexpr Duration kNoAnswer = seconds(1);
+constexpr size_t kChunks = 3;  // of a full report
 
 }  // namespace
 
 SimDatanode::SimDatanode(World* world, int node, std::vector<SimNamenode*> namenodes,
-                         std::function<void(const SimDatanode&, const Block&)> deleting)
+                         Deleting deleting)
     : world_(world),
       node_(node),
       uuid_("dn" + std::to_string(node)),
@@ -38,16 +39,21 @@ void SimDatanode::Start() {
   reader_->SetOnNews([this] { PumpAll(); });
   const auto store_epoch = [this](uint64_t epoch, const auto& durable) {
     Soon([=, this] {
+      if (world_->random().OneIn(20)) return durable(UnavailableError("the disk fails once"));
       epoch_ = std::max(epoch_, epoch);
       durable(Status::Ok());
     });
   };
-  gate_.emplace(datanode::EpochGate::Deps{
-      .epoch_found = epoch_,
-      .store_epoch = store_epoch,
-      .end_dropped = [] {},
-      .epoch_taken = [this](uint64_t epoch) { events_->AddEpochTaken(epoch); },
-      .carry_out = std::bind_front(&SimDatanode::CarryOut, this)});
+  gate_.emplace(
+      datanode::EpochGate::Deps{.epoch_found = epoch_,
+                                .store_epoch = store_epoch,
+                                .end_dropped = [] {},
+                                .epoch_taken =
+                                    [this](uint64_t epoch) {
+                                      marked_epoch_ = epoch;
+                                      events_->AddEpochTaken(epoch);
+                                    },
+                                .carry_out = std::bind_front(&SimDatanode::CarryOut, this)});
   Beat();
 }
 
@@ -65,14 +71,20 @@ void SimDatanode::Kill() {
   }
 }
 
-void SimDatanode::Soon(std::function<void()> work) {
-  world_->After(node_, world_->Between(Duration(0), milliseconds(50)),
+void SimDatanode::Soon(std::function<void()> work, Duration later) {
+  world_->After(node_, later + world_->Between(Duration(0), milliseconds(50)),
                 [this, life = incarnation_, work = std::move(work)] {
                   if (up_ && life == incarnation_) work();
                 });
 }
 
+Duration SimDatanode::HoldUp() {
+  return slow_until_ > world_->now() && world_->random().OneIn(3) ? slow_until_ - world_->now()
+                                                                  : Duration(0);
+}
+
 void SimDatanode::Beat() {
+  gate_->RetryStoring();
   for (Session& session : sessions_) {
     if (session.number == 0) {
       Dial(&session);
@@ -145,15 +157,30 @@ void SimDatanode::Pump(Session* session) {
 void SimDatanode::ReportAll(Session* session, bool instead_of_events) {
   if (instead_of_events) session->sent = events_->last_number();
   Pump(session);
-  BlockReportChunk report{.report_id = ++last_report_,
-                          .at_event = events_->last_number(),
-                          .first = true,
-                          .last = true,
-                          .storage_uuid = "DS-" + uuid_};
-  for (const auto& [id, block] : replicas_) report.replicas.push_back({.block = block});
-  report.all_storage_uuids = {report.storage_uuid};
-  Say(session, std::move(report));
+  session->report = ++last_report_;
+  std::vector<BlockReportChunk> chunks(kChunks, {.report_id = session->report,
+                                                 .at_event = events_->last_number(),
+                                                 .storage_uuid = "DS-" + uuid_});
+  for (const auto& [id, block] : replicas_) {
+    chunks[world_->random().Below(kChunks)].replicas.push_back({.block = block});
+  }
+  chunks.front().first = chunks.back().last = true;
+  chunks.back().all_storage_uuids = {chunks.back().storage_uuid};
+  SendChunks(session, std::move(chunks));
   events_->RepeatEpochTaken();
+}
+
+// The first one leaves at once. Later events overtake the others, and a newer report or connection ends them.
+void SimDatanode::SendChunks(Session* session, std::vector<BlockReportChunk> chunks) {
+  const uint64_t report = chunks.front().report_id;
+  Say(session, std::move(chunks.front()));
+  chunks.erase(chunks.begin());
+  if (chunks.empty() || session->number == 0) return;
+  const auto rest = [=, this, number = session->number] {
+    if (number == session->number && report == session->report) SendChunks(session, chunks);
+  };
+  Soon(rest,
+       world_->random().OneIn(3) ? world_->Between(Duration(0), milliseconds(400)) : Duration(0));
 }
 
 // ---- replicas ----------------------------------------------------------------------------------
@@ -161,6 +188,7 @@ void SimDatanode::ReportAll(Session* session, bool instead_of_events) {
 bool SimDatanode::Store(const Block& block) {
   if (!up_) return false;
   replicas_[block.id] = block;
+  ever_stored_.insert(block.id);
   LOG_INFO("{} stores {}", uuid_, BlockName(block));
   events_->OnReceived(block, "DS-" + uuid_);
   return true;
@@ -211,9 +239,10 @@ void SimDatanode::Hear(SimNamenode* namenode, int64_t session, const NamenodeMes
 
 // An order waits for the disk, and once it is begun it is finished, whatever epoch comes meanwhile.
 void SimDatanode::CarryOut(const NamenodeCommand& command, const datanode::EpochOrdersPtr& orders) {
-  Soon([=, this] {
-    if (!orders->dropped()) Soon([this, command, under_way = orders] { Do(command); });
-  });
+  const auto begin = [=, this] {
+    if (!orders->dropped()) Soon([this, command, under_way = orders] { Do(command); }, HoldUp());
+  };
+  Soon(begin, HoldUp());
 }
 
 void SimDatanode::Do(const NamenodeCommand& command) {
@@ -222,11 +251,15 @@ void SimDatanode::Do(const NamenodeCommand& command) {
       if (events_->HasAnswered(block.id, invalidate->first_unread)) continue;
       const auto found = replicas_.find(block.id);
       // The NameNode waits for an answer also where there was nothing to delete.
-      if (found == replicas_.end()) Deleted(block);
-      if (found == replicas_.end() || found->second.generation_stamp > block.generation_stamp) {
+      if (found == replicas_.end()) {
+        Deleted(block);
         continue;
       }
-      deleting_(*this, found->second);
+      if (found->second.generation_stamp > block.generation_stamp) {
+        events_->OnReceived(found->second, "DS-" + uuid_);
+        continue;
+      }
+      deleting_(*this, found->second, command.epoch);
       const Block gone = found->second;
       replicas_.erase(found);
       Deleted(gone);

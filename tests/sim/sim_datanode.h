@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,21 +22,27 @@ class SimNamenode;
 
 class SimDatanode {
  public:
-  // `deleting` hears of each replica that is about to go.
-  SimDatanode(World* world, int node, std::vector<SimNamenode*> namenodes,
-              std::function<void(const SimDatanode&, const Block&)> deleting);
+  // Hears of each replica that is about to go, and in which epoch that was ordered.
+  using Deleting = std::function<void(const SimDatanode&, const Block&, uint64_t epoch)>;
+
+  SimDatanode(World* world, int node, std::vector<SimNamenode*> namenodes, Deleting deleting);
 
   void SetOthers(const std::map<std::string, SimDatanode*>* all) { all_ = all; }
   int node() const { return node_; }
   const std::string& uuid() const { return uuid_; }
   uint64_t incarnation() const { return incarnation_; }
   uint64_t epoch() const { return epoch_; }
+  // The newest epoch whose mark it has put into its events.
+  uint64_t marked_epoch() const { return marked_epoch_; }
   bool up() const { return up_; }
   // On its disk, whether it runs or not.
   const std::map<BlockId, Block>& replicas() const { return replicas_; }
+  bool HasEverStored(BlockId block) const { return ever_stored_.contains(block); }
 
   void Start();
   void Kill();
+  // About half of the orders that come from now on are held up until `time` has passed, before or after they are begun.
+  void SlowDown(Duration time) { slow_until_ = world_->now() + time; }
 
   // From clients and other DataNodes: a whole replica. False when it does not run.
   bool Store(const Block& block);
@@ -50,7 +57,8 @@ class SimDatanode {
     SimNamenode* namenode = nullptr;
     int64_t number = 0;  // 0: none
     bool registered = false;
-    uint64_t sent = 0;  // events
+    uint64_t sent = 0;    // events
+    uint64_t report = 0;  // the full report whose chunks are leaving
     TimePoint last_arrival;
     TimePoint dialled;
   };
@@ -60,10 +68,12 @@ class SimDatanode {
   void Say(Session* session, DatanodeMessage message);
   void Pump(Session* session);
   void ReportAll(Session* session, bool instead_of_events);
+  void SendChunks(Session* session, std::vector<BlockReportChunk> chunks);
   void PumpAll();
   void Deleted(const Block& block);
   // Runs `work` after a short random time, unless this process has ended by then.
-  void Soon(std::function<void()> work);
+  void Soon(std::function<void()> work, Duration later = Duration(0));
+  Duration HoldUp();
   void CarryOut(const NamenodeCommand& command, const datanode::EpochOrdersPtr& orders);
   void Do(const NamenodeCommand& command);
   void Recover(const RecoverBlock& recover);
@@ -72,12 +82,15 @@ class SimDatanode {
   World* const world_;
   const int node_;
   const std::string uuid_;
-  const std::function<void(const SimDatanode&, const Block&)> deleting_;
+  const Deleting deleting_;
   const std::map<std::string, SimDatanode*>* all_ = nullptr;
 
   std::map<BlockId, Block> replicas_;  // with the epoch what its disk keeps
   uint64_t epoch_ = 0;
 
+  std::set<BlockId> ever_stored_;
+  uint64_t marked_epoch_ = 0;
+  TimePoint slow_until_;
   bool up_ = false;
   uint64_t incarnation_ = 0;
   std::optional<datanode::EventLog> events_;

@@ -233,6 +233,9 @@ bool SimNamenode::MayAnswer() const {
 namenode::Namesystem* SimNamenode::namesystem() {
   return life_->namesystem.get();
 }
+const namenode::BlockManager& SimNamenode::blocks() const {
+  return *life_->blocks;
+}
 
 // ---- clients -----------------------------------------------------------------------------------
 

@@ -58,7 +58,10 @@ class SimNamenode final : public namenode::DatanodeCommander, public namenode::L
   bool up() const { return life_ != nullptr; }
   TxId imaged() const;
   bool MayAnswer() const;
+  // Whether this process has been active and is not any more.
+  bool has_stepped_down() const { return epoch_ != 0 && !MayAnswer(); }
   namenode::Namesystem* namesystem();
+  const namenode::BlockManager& blocks() const;
 
   // A call that has arrived. `reply` is called once, or never.
   void Serve(const SimCall& call, std::function<void(SimAnswer)> reply);

@@ -131,6 +131,13 @@ void SimRun::FaultOfJournal(Duration time) {
   world_.random().OneIn(3) ? journal.Start() : StartLater(&journal);
 }
 
+void SimRun::CutOff(int node, Duration time) {
+  for (int other = 0; other < nodes_; ++other) {
+    world_.Cut(node, other, time);
+    world_.Cut(other, node, time);
+  }
+}
+
 void SimRun::FaultOfNetwork(Duration time) {
   const int node = AnyNode();
   switch (world_.random().Below(3)) {
@@ -139,11 +146,7 @@ void SimRun::FaultOfNetwork(Duration time) {
       return world_.Cut(node, AnyNode(), time);
     case 1:
       Count("machines cut off");
-      for (int other = 0; other < nodes_; ++other) {
-        world_.Cut(node, other, time);
-        world_.Cut(other, node, time);
-      }
-      return;
+      return CutOff(node, time);
     default:
       Count("bad networks");
       world_.noise = {.lost = 0.1, .doubled = 0.1, .slow = 0.2};

@@ -51,6 +51,7 @@ class SimRun {
   // One fault each, which ends by itself after about `time`.
   void FaultOfJournal(Duration time);
   void FaultOfNetwork(Duration time);
+  void CutOff(int node, Duration time);
   // Ends all faults of journals and network.
   void Heal();
   // After Heal: one journal fails in some way, and more edits have to be acknowledged within `bound`.

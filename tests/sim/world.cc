@@ -16,6 +16,25 @@ void World::After(int node, Duration delay, std::function<void()> work) {
   queue_.emplace(std::pair(now_ + delay, ++events_), std::pair(node, std::move(work)));
 }
 
+void World::Freeze(int node, Duration duration) {
+  Thaw(node);
+  frozen_until_[node] = now_ + duration;
+}
+
+// What waits for the end of the freeze happens now, or later messages of a connection would overtake it.
+void World::Thaw(int node) {
+  const TimePoint until = std::exchange(frozen_until_[node], TimePoint());
+  if (until <= now_) return;
+  auto next = queue_.lower_bound({until, 0});
+  while (next != queue_.end() && next->first.first == until) {
+    const auto waiting = next++;
+    if (waiting->second.first != node) continue;
+    auto event = queue_.extract(waiting);
+    event.key().first = now_;
+    queue_.insert(std::move(event));
+  }
+}
+
 void World::RunFor(Duration duration, const std::function<void()>& after_each) {
   const TimePoint end = now_ + duration;
   while (!queue_.empty() && queue_.begin()->first.first <= end) {
@@ -60,7 +79,7 @@ void World::Send(int from, int to, const std::function<void()>& arrive) {
 
 void World::HealAll() {
   cut_until_.clear();
-  frozen_until_.clear();
+  for (const auto& [node, until] : frozen_until_) Thaw(node);
   noise = usual_noise;
 }
 

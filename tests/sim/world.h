@@ -32,7 +32,7 @@ class World {
 
   // `node`: the machine it happens on; while that is frozen, it waits.
   void After(int node, Duration delay, std::function<void()> work);
-  void Freeze(int node, Duration duration) { frozen_until_[node] = now_ + duration; }
+  void Freeze(int node, Duration duration);
 
   // `after_each` is called behind each event.
   void RunFor(Duration duration, const std::function<void()>& after_each);
@@ -57,6 +57,7 @@ class World {
   Noise usual_noise;  // what HealAll goes back to
 
  private:
+  void Thaw(int node);
   bool IsCut(int from, int to) const;
 
   Random random_;
