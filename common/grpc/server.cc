@@ -15,13 +15,8 @@ constexpr int kListenAttempts = 20;
 // Where gRPC is to listen, "127.0.0.1:8021" each. It does not say why it cannot, the same by hand
 // does. For several addresses the port is known then, though somebody else may still take it.
 StatusOr<std::vector<std::string>> FreeAddresses(const HostPort& where) {
-  auto listeners = ListenOnEach(where);
-  if (listeners.status().code() == Code::kAlreadyExists) {
-    return UnavailableError("listen on " + where.ToString() + ": Address already in use (" +
-                            listeners.status().message() + ")");
-  }
-  if (!listeners.ok()) return UnavailableError(listeners.status().message());
-  const int port = listeners->size() == 1 ? where.port : listeners->front().port();
+  ASSIGN_OR_RETURN(const std::vector<Listener> listeners, GrpcServer::Listen(where));
+  const int port = listeners.size() == 1 ? where.port : listeners.front().port();
   ASSIGN_OR_RETURN(const std::vector<SocketAddress> addresses, ListenAddresses({where.host, port}));
   std::vector<std::string> free;
   for (const SocketAddress& address : addresses) free.push_back(address.ToString());
@@ -74,6 +69,27 @@ StatusOr<std::unique_ptr<GrpcServer>> GrpcServer::Start(Options options, GrpcSer
     }
   }
   server->port_ = server->listener_->port();
+  return server;
+}
+
+StatusOr<std::vector<Listener>> GrpcServer::Listen(const HostPort& where) {
+  auto listeners = ListenOnEach(where);
+  if (listeners.status().code() == Code::kAlreadyExists) {
+    return UnavailableError("listen on " + where.ToString() + ": Address already in use (" +
+                            listeners.status().message() + ")");
+  }
+  if (!listeners.ok()) return UnavailableError(listeners.status().message());
+  return listeners;
+}
+
+StatusOr<std::unique_ptr<GrpcServer>> GrpcServer::StartWithoutPort(GrpcServices services,
+                                                                   ClusterSecret secret,
+                                                                   const Clock* clock,
+                                                                   Executor* executor) {
+  std::unique_ptr<GrpcServer> server(
+      new GrpcServer({}, std::move(services), std::move(secret), clock, executor));
+  server->listener_.reset(ListenWire(nullptr, 0, server.get()));
+  if (server->listener_ == nullptr) return UnavailableError("the gRPC server does not start");
   return server;
 }
 

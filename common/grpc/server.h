@@ -22,6 +22,7 @@
 #include <memory>
 #include <string>
 #include <variant>
+#include <vector>
 
 #include "common/base/clock.h"
 #include "common/base/status.h"
@@ -30,6 +31,7 @@
 #include "common/grpc/cluster_secret.h"
 #include "common/grpc/stream.h"
 #include "common/grpc/transport.h"
+#include "common/net/socket.h"
 
 namespace tusk {
 
@@ -66,6 +68,14 @@ class GrpcServer final : private WireAcceptor {
   static StatusOr<std::unique_ptr<GrpcServer>> Start(Options options, GrpcServices services,
                                                      ClusterSecret secret, const Clock* clock,
                                                      Executor* executor);
+  // For an owner who shares a port between gRPC and something else: it listens, accepts, and hands
+  // over by Adopt the connections that are gRPC's, unread. Listen fails as Start does.
+  static StatusOr<std::vector<Listener>> Listen(const HostPort& where);
+  static StatusOr<std::unique_ptr<GrpcServer>> StartWithoutPort(GrpcServices services,
+                                                                ClusterSecret secret,
+                                                                const Clock* clock,
+                                                                Executor* executor);
+  void Adopt(Fd connection) { listener_->Adopt(connection.Release()); }
   ~GrpcServer();
 
   int port() const { return port_; }

@@ -275,6 +275,11 @@ class ListenerImpl final : public WireListener, private grpc::CallbackGenericSer
       builder.AddListeningPort(addresses[i], grpc::InsecureServerCredentials(),
                                i == 0 ? &port_ : nullptr);
     }
+    if (count == 0) {
+      adopter_ = builder.experimental().AddExternalConnectionAcceptor(
+          grpc::ServerBuilder::experimental_type::ExternalConnectionType::FROM_FD,
+          grpc::InsecureServerCredentials());
+    }
     builder.AddChannelArgument(GRPC_ARG_ALLOW_REUSEPORT, 0);  // a port in use is an error
     builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIME_MS, 10000);
     builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, 5000);
@@ -287,8 +292,14 @@ class ListenerImpl final : public WireListener, private grpc::CallbackGenericSer
   }
   ~ListenerImpl() override { Stop(0); }
 
-  bool started() const { return server_ != nullptr && port_ != 0; }
+  bool started() const { return server_ != nullptr && (port_ != 0 || adopter_ != nullptr); }
   int port() const override { return port_; }
+
+  void Adopt(int fd) override {
+    grpc::experimental::ExternalConnectionAcceptor::NewConnectionParameters connection;
+    connection.fd = fd;
+    adopter_->HandleNewConnection(&connection);
+  }
 
   void Stop(long limit_millis) override {
     if (server_ == nullptr) return;
@@ -312,6 +323,7 @@ class ListenerImpl final : public WireListener, private grpc::CallbackGenericSer
 
   WireAcceptor* const acceptor_;
   int port_ = 0;
+  std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> adopter_;
   std::unique_ptr<grpc::Server> server_;
 };
 

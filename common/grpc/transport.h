@@ -50,12 +50,14 @@ class WireListener {
  public:
   virtual ~WireListener() = default;
   virtual int port() const = 0;
+  // Takes an accepted connection, of which nothing has been read. Only without addresses, and not after Stop.
+  virtual void Adopt(int fd) = 0;
   // Takes no more calls, and cancels those still open after `limit_millis`. Waits for their end.
   virtual void Stop(long limit_millis) = 0;
 };
 
 // `addresses`: "127.0.0.1:8021", as text; port() is the first one's. nullptr when one of them
-// cannot be bound. The caller owns the result.
+// cannot be bound. Without any it serves what it is given by Adopt. The caller owns the result.
 WireListener* ListenWire(const char* const* addresses, int count, WireAcceptor* acceptor);
 
 }  // namespace tusk

@@ -8,13 +8,6 @@
 #include "proto/tusk/edits.pb.h"
 
 namespace tusk::namenode {
-namespace {
-
-// Fewer callers than this gain nothing from waiting for each other.
-constexpr int64_t kLeastCrowd = 8;
-constexpr Duration kGatherLimit = std::chrono::milliseconds(2);
-
-}  // namespace
 
 EditLog::EditLog(Journal* journal, Executor* executor, TxId last, uint64_t epoch,
                  std::function<void(Status)> on_failure)
@@ -52,7 +45,7 @@ TxId EditLog::Append(const proto::edits::EditOp& op) {
                  .payload = payload},
                 &buffer_);
     last_appended_.store(txid.value(), std::memory_order_release);
-    if (in_flight_ || txid < gather_upto_) return txid;
+    if (in_flight_) return txid;
     SendLocked(&batch);
   }
   Send(std::move(batch));
@@ -73,23 +66,11 @@ void EditLog::Send(JournalBatch batch) {
                    [this, last](Status status) { Done(last, std::move(status)); });
 }
 
-void EditLog::EndGathering() {
-  JournalBatch batch;
-  {
-    MutexLock lock(mu_);
-    gather_upto_ = TxId(0);
-    if (in_flight_ || failed_ || buffer_.empty()) return;
-    SendLocked(&batch);
-  }
-  Send(std::move(batch));
-}
-
 void EditLog::Done(TxId last, Status status) {
   std::vector<std::function<void()>> ready;
   std::vector<std::function<void()>> wakes;
   JournalBatch next;
   bool more = false;
-  TimerHandle earlier;  // ended outside the lock, which its work takes
   {
     MutexLock lock(mu_);
     if (!status.ok()) {
@@ -98,10 +79,6 @@ void EditLog::Done(TxId last, Status status) {
       waiting_.clear();
       idle_.NotifyAll();
     } else {
-      // Each edit of this batch and each that has gathered stands for a caller. A quarter may be late.
-      const int64_t crowd = last_appended().value() - synced().value();
-      if (timer_ != nullptr && crowd >= kLeastCrowd)
-        gather_upto_ = TxId(last.value() + crowd * 3 / 4);
       synced_.store(last.value(), std::memory_order_release);
       syncs_.fetch_add(1, std::memory_order_relaxed);
       while (!waiting_.empty() && waiting_.front().txid <= last) {
@@ -109,11 +86,7 @@ void EditLog::Done(TxId last, Status status) {
         (first.wakes ? wakes : ready).push_back(std::move(first.work));
         waiting_.pop_front();
       }
-      const bool gathers = last_appended() < gather_upto_;
-      if (gathers)
-        earlier = std::exchange(
-            gathering_, timer_->After(kGatherLimit, guard_.Wrap([this] { EndGathering(); })));
-      more = !buffer_.empty() && !gathers;
+      more = !buffer_.empty();
       if (more) {
         SendLocked(&next);
       } else {
@@ -164,11 +137,9 @@ void EditLog::StartSegment() {
 }
 
 void EditLog::Stop() {
-  for (bool written = false; !written;) {
-    EndGathering();
+  {
     MutexLock lock(mu_);
     while (in_flight_) idle_.Wait(mu_);
-    written = failed_ || buffer_.empty();
   }
   guard_.Stop();
 }

@@ -19,7 +19,6 @@
 #include "common/base/status.h"
 #include "common/concurrent/executor.h"
 #include "common/concurrent/mutex.h"
-#include "common/concurrent/timer.h"
 #include "common/protocol/ids.h"
 #include "namenode/edits/journal.h"
 
@@ -43,10 +42,6 @@ class EditLog {
   // Another NameNode's edits up to `last` are durable and applied: ours go on behind them. Not while
   // one of ours is under way.
   void Follow(TxId last);
-
-  // For a journal where a batch costs as much as many calls: under load the next one waits a moment
-  // for the callers that the last one has let go. The timer outlives this. Before the first Append.
-  void GatherBatches(Timer* timer) { timer_ = timer; }
 
   // Gives `op` the next txid.
   TxId Append(const proto::edits::EditOp& op) EXCLUDES(mu_);
@@ -78,14 +73,12 @@ class EditLog {
   void Wait(Waiting waiting) EXCLUDES(mu_);
   void SendLocked(JournalBatch* batch) REQUIRES(mu_);
   void Send(JournalBatch batch);
-  void EndGathering() EXCLUDES(mu_);
   void Done(TxId last, Status status) EXCLUDES(mu_);
 
   // Constant after construction.
   Journal* const journal_;
   Executor* const executor_;
   const std::function<void(Status)> on_failure_;
-  Timer* timer_ = nullptr;
 
   std::atomic<uint64_t> epoch_;
   std::atomic<int64_t> last_appended_;
@@ -97,8 +90,6 @@ class EditLog {
   std::string buffer_ GUARDED_BY(mu_);  // frames that gathered
   TxId buffer_first_ GUARDED_BY(mu_);
   bool in_flight_ GUARDED_BY(mu_) = false;
-  TxId gather_upto_ GUARDED_BY(mu_);  // the next batch waits for this edit, or for the timer
-  TimerHandle gathering_ GUARDED_BY(mu_);
   bool failed_ GUARDED_BY(mu_) = false;
   bool start_segment_ GUARDED_BY(mu_) = true;
   std::deque<Waiting> waiting_ GUARDED_BY(mu_);  // in order of txid

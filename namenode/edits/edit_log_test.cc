@@ -1,7 +1,6 @@
 #include "namenode/edits/edit_log.h"
 
 #include "common/io/frame_file.h"
-#include "common/testing/fake_clock.h"
 #include "common/testing/manual_executor.h"
 #include "common/testing/status_matchers.h"
 #include "proto/tusk/edits.pb.h"
@@ -45,8 +44,6 @@ class EditLogTest : public testing::Test {
     executor_.RunAll();
   }
 
-  FakeClock clock_;
-  FakeTimer timer_{&clock_};
   SlowJournal journal_;
   ManualExecutor executor_;
   Status failure_;
@@ -66,25 +63,6 @@ TEST_F(EditLogTest, WhatGathersDuringASyncIsTheNextBatch) {
   EXPECT_EQ(journal_.batches[1].last, TxId(13));
   Answer(Status::Ok());
   EXPECT_EQ(log_.synced(), TxId(13));
-}
-
-TEST_F(EditLogTest, ABatchWaitsForACrowdOfCallersButNotForLongAndNotForOne) {
-  log_.GatherBatches(&timer_);
-  for (int i = 0; i < 17; ++i) Append();
-  Answer(Status::Ok());
-  Answer(Status::Ok());  // lets 16 callers go
-  for (int i = 0; i < 11; ++i) Append();
-  EXPECT_EQ(journal_.batches.size(), 2u);
-  Append();
-  ASSERT_EQ(journal_.batches.size(), 3u);
-  Answer(Status::Ok());
-  Append();
-  timer_.Advance(std::chrono::milliseconds(2));
-  ASSERT_EQ(journal_.batches.size(), 4u);
-  Answer(Status::Ok());
-  Append();
-  ASSERT_EQ(journal_.batches.size(), 5u);
-  Answer(Status::Ok());
 }
 
 TEST_F(EditLogTest, AReplyWaitsForItsTxidAndNoLonger) {

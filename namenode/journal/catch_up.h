@@ -1,7 +1,7 @@
 // Fills a journal that lags with the committed edits of a peer, at the word of the writer, who
 // keeps only the newest ones.
 //
-// Threads: everything runs on the executor, which is the journal's one thread.
+// Threads: its work runs on the executor, and never beside After or other work on the journal.
 // Life:    the destructor waits for what runs; it is not called on the executor.
 // Fails:   a peer that does not answer ends the attempt; the writer's next word begins another.
 #pragma once

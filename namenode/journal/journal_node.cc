@@ -221,12 +221,14 @@ JournalVerdict JournalNode::Rebuild(const JournalRequest& request, std::string* 
 
 // ---- edits for others, and from them -----------------------------------------------------------
 
-StatusOr<JournalEdits> JournalNode::Read(const JournalReadRequest& request) const {
+StatusOr<JournalEdits> JournalNode::Read(const JournalReadRequest& request,
+                                         size_t max_bytes) const {
   if (!record_.cluster_id.empty() && request.cluster_id != record_.cluster_id) {
     return FailedPreconditionError("the journal belongs to cluster " + record_.cluster_id +
                                    ", not to " + request.cluster_id);
   }
-  return log_->Read(request.after, std::max(log_->committed(), request.known), options_.read_bytes);
+  return log_->Read(request.after, std::max(log_->committed(), request.known),
+                    std::min(max_bytes, options_.read_bytes));
 }
 
 Status JournalNode::TakeCommitted(const JournalEdits& edits) {

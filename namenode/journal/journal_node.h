@@ -41,7 +41,8 @@ class JournalNode {
                                                      const Clock* clock);
 
   JournalAnswer Handle(const JournalRequest& request);
-  StatusOr<JournalEdits> Read(const JournalReadRequest& request) const;
+  // About `max_bytes` or JournalNodeOptions::read_bytes, whichever is less.
+  StatusOr<JournalEdits> Read(const JournalReadRequest& request, size_t max_bytes = SIZE_MAX) const;
   // Edits that a peer knows to be committed, in answer to Read(committed()).
   Status TakeCommitted(const JournalEdits& edits);
 

@@ -182,7 +182,9 @@ void QuorumJournal::Append(JournalBatch batch, std::function<void(Status)> done)
         batch.frames = WithEpoch(batch.frames, TxId(0), election_.epoch());
       CHECK(window_.Add(batch.frames));
       append_last_ = batch.last;
-      crowded_ = batch.last.value() - batch.first.value() + 1 >= options_.crowded_edits;
+      if (batch.last.value() - batch.first.value() + 1 >= options_.crowded_edits) {
+        crowded_until_ = clock_->Now() + options_.tick;
+      }
       append_done_ = std::move(done);
       FeedAllLocked(/*tick=*/false, &out);
     }
@@ -257,7 +259,7 @@ void QuorumJournal::FeedLocked(size_t i, bool tick, Outbox* out) {
     election_.Call(i, {.kind = JournalRequest::Kind::kAsk}, {}, out);
     return;
   }
-  if (crowded_ && !tick && MajorityIsFedLocked()) return;
+  if (now < crowded_until_ && !tick && MajorityIsFedLocked()) return;
   JournalRequest request{.kind = JournalRequest::Kind::kAppend, .epoch = election_.epoch()};
   TxId last;
   if (log_ == Log::kOpen && member.known) {

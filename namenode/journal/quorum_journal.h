@@ -148,7 +148,7 @@ class QuorumJournal final : public Journal {
   TxId committed_ GUARDED_BY(mu_);
   TxId purge_ GUARDED_BY(mu_);
   TxId append_last_ GUARDED_BY(mu_);
-  bool crowded_ GUARDED_BY(mu_) = false;                     // the last batch was
+  TimePoint crowded_until_ GUARDED_BY(mu_);                  // QuorumJournalOptions::crowded_edits
   std::function<void(Status)> append_done_ GUARDED_BY(mu_);  // empty: no Append is under way
   bool older_than_image_ GUARDED_BY(mu_) = false;            // as Recover has found the log
   Recovery recovery_ GUARDED_BY(mu_);

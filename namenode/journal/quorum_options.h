@@ -22,8 +22,9 @@ struct QuorumJournalOptions {
   Duration longest_wait = std::chrono::milliseconds(500);
   size_t window_bytes = 32 << 20;  // of edits kept for journals that lag
   size_t message_bytes = 1 << 20;  // of edits sent at once
-  // A batch of so many edits shows load. It goes to a majority at once and to the others with the
-  // next tick, together with all since: they are spared most of their syncs.
+  // A batch of so many edits shows load. For the time of a tick, batches then go to a majority at once and
+  // to the others with the next tick, together: those are spared most of their syncs. Under load
+  // large and small batches alternate, so the size of each says too little.
   int64_t crowded_edits = 8;
 };
 

@@ -21,7 +21,6 @@ Status Namesystem::LoadImage() {
   WriterLock lock(mu_);
   shares_log_ = true;
   ASSIGN_OR_RETURN(const ImageTag tag, ReadImage());
-  if (journal_->turns_last()) edit_log_->GatherBatches(timer_);
   image_->Accept();
   LOG_INFO("image loaded inodes={} blocks={} txid={}", state_.directory.size(),
            state_.directory.block_count(), tag.txid.value());

@@ -27,7 +27,8 @@ tusk_fuzzer(edits DEPS namenode_namesystem common_testing GTest::gmock)
 tusk_fuzzer(image DEPS namenode_namesystem common_testing GTest::gmock)
 tusk_fuzzer(inside_links DEPS common_grpc_datanode_link yarnlite_node_link common_rpc)
 tusk_fuzzer(journal SRCS ${PROJECT_SOURCE_DIR}/namenode/journal/server/journal_codec.cc
-            DEPS namenode_journal common_grpc proto_tusk_journal common_testing GTest::gmock)
+                         ${PROJECT_SOURCE_DIR}/namenode/journal/server/line_frame.cc
+            DEPS namenode_journal common_grpc common_net proto_tusk_journal common_testing GTest::gmock)
 tusk_fuzzer(local_file_service DEPS yarnlite_nodemanager common_testing)
 tusk_fuzzer(mapreduce_shuffle DEPS yarnlite_nodemanager common_testing)
 tusk_fuzzer(replica_files DEPS datanode_storage common_testing GTest::gmock)

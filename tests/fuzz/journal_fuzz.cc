@@ -5,6 +5,7 @@
 #include "common/testing/fault_env.h"
 #include "namenode/journal/journal_node.h"
 #include "namenode/journal/server/journal_codec.h"
+#include "namenode/journal/server/line_frame.h"
 #include "tests/fuzz/fuzz_target.h"
 
 namespace tusk::fuzz {
@@ -13,6 +14,18 @@ namespace {
 using namenode::JournalRequest;
 
 enum Tag : uint8_t { kRequest, kRead, kPowerLoss, kSegmentBytes, kOtherBytes, kTags };
+
+void ReadAsLine(std::string_view bytes) {
+  auto [writer, reader] = Socket::Pair().value();
+  const Deadline at_once = Deadline::After(Duration(0));
+  IgnoreError(writer.SendAll(bytes, at_once), "what fits is enough");
+  writer.ShutdownWrite();
+  for (;;) {
+    const auto frame = namenode::ReceiveLineFrame(&reader, at_once);
+    if (!frame.ok()) return;
+    CHECK(namenode::AnswerOf(*frame).ok() == (frame->tag == namenode::LineTag::kAnswer));
+  }
+}
 
 void Serve(namenode::JournalNode* node, const Piece& piece) {
   std::string name;
@@ -27,6 +40,7 @@ void Serve(namenode::JournalNode* node, const Piece& piece) {
     IgnoreError(namenode::UnpackAnswer(piece.bytes).status(), "it may refuse");
     IgnoreError(namenode::UnpackEdits(piece.bytes).status(), "it may refuse");
     IgnoreError(namenode::ParseJournalRecord(piece.bytes, "journal").status(), "it may refuse");
+    ReadAsLine(piece.bytes);
   }
 }
 
@@ -83,7 +97,8 @@ std::vector<Input> Seeds() {
   const Piece read{
       kRead, *namenode::PackRead("ns", {.cluster_id = "c", .after = TxId(3), .known = TxId(9)})};
   input.insert(input.end(), {{kPowerLoss, ""}, read});
-  return {input, {{kSegmentBytes, segment}, read}};
+  return {
+      input, {{kSegmentBytes, segment}, read}, {{kOtherBytes, std::string("\0\0\0\2\4\3x", 7)}}};
 }
 
 }  // namespace tusk::fuzz

@@ -32,6 +32,8 @@ under_load() {
 }
 
 first=$(active)
+has_three_lines() { [ "$(grep -c "line to journal .* is up" "$cluster/logs/namenode-$first.log")" -ge 3 ]; }
+eventually 10 has_three_lines
 under_load "a JournalNode is killed" kill_hard "$(pid_of journalnode-jn2)"
 under_load "the active is killed" kill_hard "$(pid_of "namenode-$first")"
 eventually 10 is_active "$(other "$first")"

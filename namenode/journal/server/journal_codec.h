@@ -1,4 +1,4 @@
-// Requests and answers of journals as the bytes that gRPC carries (proto/tusk/journal.proto).
+// Requests and answers of journals as the bytes that gRPC and lines carry (proto/tusk/journal.proto).
 #pragma once
 
 #include <string>
@@ -11,9 +11,9 @@ namespace tusk::namenode {
 
 inline constexpr char kJournalCallMethod[] = "/tusk.Journal/Call";
 inline constexpr char kJournalReadMethod[] = "/tusk.Journal/Read";
-// The same over calls that stay open (journal_line.h).
-inline constexpr char kJournalCallLine[] = "/tusk.Journal/CallLine";
-inline constexpr char kJournalReadLine[] = "/tusk.Journal/ReadLine";
+// The same over streams, which only NameNodes of earlier versions open (journal_port.cc).
+inline constexpr char kJournalCallStream[] = "/tusk.Journal/CallLine";
+inline constexpr char kJournalReadStream[] = "/tusk.Journal/ReadLine";
 
 // `journal`: which one of the JournalNode's.
 StatusOr<std::string> PackRequest(const std::string& journal, const JournalRequest& request);

@@ -10,12 +10,15 @@
 #include "namenode/journal/catch_up.h"
 #include "namenode/journal/journal_node.h"
 #include "namenode/journal/server/journal_codec.h"
-#include "namenode/journal/server/journal_line.h"
+#include "namenode/journal/server/line_frame.h"
 
 namespace tusk::namenode {
 namespace {
 
 constexpr size_t kMaxJournals = 100;
+constexpr size_t kMaxWaiting = 64;  // requests for one journal
+// Leaves room for the other fields of the answer.
+constexpr size_t kLineReadBytes = kMaxLineBody - 1024;
 
 // Names are folders.
 bool IsName(const std::string& name) {
@@ -28,8 +31,8 @@ bool IsName(const std::string& name) {
 
 }  // namespace
 
-// One journal. All but the constructor, Post and Stop happens on its thread.
-class JournalHost::Hosted {
+// One journal. All but the constructor and Stop happens within Serve or Post, one thing at a time.
+class JournalHost::Hosted final : public Executor {
  public:
   Hosted(std::string dir, Duration lease, Env* env, const Clock* clock, CatchUp::Dial dial)
       : dir_(std::move(dir)),
@@ -39,7 +42,23 @@ class JournalHost::Hosted {
         dial_(std::move(dial)),
         thread_("jn-journal", 1) {}
 
-  void Post(std::function<void()> work) { thread_.Post(std::move(work)); }
+  void Post(std::function<void()> work) override {
+    thread_.Post([this, work = std::move(work)] {
+      MutexLock lock(turn_);
+      work();
+    });
+  }
+  void Serve(Way way, std::function<StatusOr<std::string>()> answer, const Reply& reply) {
+    if (way == Way::kLine && turn_.TryLock()) {
+      StatusOr<std::string> result = answer();
+      turn_.Unlock();
+      return reply(std::move(result));
+    }
+    if (thread_.queued() >= kMaxWaiting) {
+      return reply(ResourceExhaustedError("too many requests wait for the disk of " + dir_));
+    }
+    Post([answer = std::move(answer), reply] { reply(answer()); });
+  }
   void Stop() {
     Notification idle;
     thread_.Post([&] { idle.Notify(); });
@@ -58,7 +77,7 @@ class JournalHost::Hosted {
     const JournalState state = node_->state();
     LOG_INFO("journal is open dir={} last_txid={} counts={}", dir_, state.last.txid,
              state.admitted);
-    catch_up_ = std::make_unique<CatchUp>(node_.get(), dial_, &thread_);
+    catch_up_ = std::make_unique<CatchUp>(node_.get(), dial_, this);
     return Status::Ok();
   }
 
@@ -71,9 +90,10 @@ class JournalHost::Hosted {
     return PackAnswer(answer);
   }
 
-  StatusOr<std::string> Read(const JournalReadRequest& request) {
+  StatusOr<std::string> Read(const JournalReadRequest& request, Way way) {
     RETURN_IF_ERROR(Open());
-    ASSIGN_OR_RETURN(const JournalEdits edits, node_->Read(request));
+    ASSIGN_OR_RETURN(const JournalEdits edits,
+                     node_->Read(request, way == Way::kLine ? kLineReadBytes : SIZE_MAX));
     return PackEdits(edits);
   }
 
@@ -83,6 +103,7 @@ class JournalHost::Hosted {
   Env* const env_;
   const Clock* const clock_;
   const CatchUp::Dial dial_;
+  Mutex turn_;  // It is held over the disk, so only our own thread waits for it.
   std::unique_ptr<JournalNode> node_;
   ThreadPool thread_;
   std::unique_ptr<CatchUp> catch_up_;
@@ -130,32 +151,25 @@ StatusOr<std::shared_ptr<JournalHost::Hosted>> JournalHost::Find(const std::stri
   return journal;
 }
 
-void JournalHost::AddTo(GrpcServices* services) {
-  const auto answer = [this](const std::string& bytes, const GrpcReply& reply) {
-    std::string name;
-    auto request = UnpackRequest(bytes, &name);
-    if (!request.ok()) return reply(request.status());
-    const auto journal = Find(name);
-    if (!journal.ok()) return reply(journal.status());
-    auto shared = std::make_shared<JournalRequest>(*std::move(request));
-    (*journal)->Post([hosted = journal->get(), shared, reply] { reply(hosted->Handle(*shared)); });
-  };
-  const auto read = [this](const std::string& bytes, const GrpcReply& reply) {
-    std::string name;
-    const auto request = UnpackRead(bytes, &name);
-    if (!request.ok()) return reply(request.status());
-    const auto journal = Find(name);
-    if (!journal.ok()) return reply(journal.status());
-    (*journal)->Post([hosted = journal->get(), request, reply] { reply(hosted->Read(*request)); });
-  };
-  const auto add = [services](const char* method, const char* line,
-                              const JournalLine::Answer& serve) {
-    services->AddCall(method, [serve](const GrpcCaller&, const std::string& bytes,
-                                      const GrpcReply& reply) { serve(bytes, reply); });
-    JournalLine::AddTo(services, line, serve);
-  };
-  add(kJournalCallMethod, kJournalCallLine, answer);
-  add(kJournalReadMethod, kJournalReadLine, read);
+void JournalHost::Call(Way way, const std::string& bytes, const Reply& reply) {
+  std::string name;
+  auto request = UnpackRequest(bytes, &name);
+  if (!request.ok()) return reply(request.status());
+  const auto journal = Find(name);
+  if (!journal.ok()) return reply(journal.status());
+  auto shared = std::make_shared<JournalRequest>(*std::move(request));
+  (*journal)->Serve(
+      way, [hosted = journal->get(), shared] { return hosted->Handle(*shared); }, reply);
+}
+
+void JournalHost::Read(Way way, const std::string& bytes, const Reply& reply) {
+  std::string name;
+  const auto request = UnpackRead(bytes, &name);
+  if (!request.ok()) return reply(request.status());
+  const auto journal = Find(name);
+  if (!journal.ok()) return reply(journal.status());
+  (*journal)->Serve(
+      way, [hosted = journal->get(), request, way] { return hosted->Read(*request, way); }, reply);
 }
 
 void JournalHost::Stop() {

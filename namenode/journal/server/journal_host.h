@@ -1,14 +1,15 @@
-// The journals of one JournalNode, by name, and their place on its port.
+// The journals of one JournalNode, by name.
 //
-// Owns:    a thread for each journal, on which everything about it happens.
+// Owns:    a thread for each journal. A journal does one thing at a time, there or on a caller's thread.
 // Threads: thread-safe.
 // Life:    Start opens the journals that are there; others begin when they are first asked for.
-//          Stop the GrpcServer first, then this.
+//          Stop the JournalPort first, then this.
 // On disk: <dir>/<name>/ for each (journal_node.h).
 // Fails:   Start with the first journal that cannot be read. One that begins and cannot be made
-//          answers every request with the reason.
+//          answers every request with the reason; one whose disk hangs refuses once 64 requests wait.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -16,7 +17,6 @@
 
 #include "common/base/clock.h"
 #include "common/concurrent/mutex.h"
-#include "common/grpc/server.h"
 #include "common/io/env.h"
 #include "namenode/journal/journal_peer.h"
 #include "namenode/journal/journal_record.h"
@@ -35,7 +35,13 @@ class JournalHost {
   // `check` is given the name and the record of each journal that is there; its error ends the start.
   using Check = std::function<Status(const std::string& name, const JournalRecord& record)>;
   Status Start(const Check& check = nullptr);
-  void AddTo(GrpcServices* services);
+  // How a request has come. A line has a thread to spare, so an idle journal works on that one and saves
+  // the time of waking its own. And a read over a line gets no more edits than a line carries.
+  enum class Way : uint8_t { kGrpc, kLine };
+  // Requests and answers are those of journal_codec.h. `reply` is called once and must not wait.
+  using Reply = std::function<void(StatusOr<std::string>)>;
+  void Call(Way way, const std::string& bytes, const Reply& reply);
+  void Read(Way way, const std::string& bytes, const Reply& reply);
   void Stop() EXCLUDES(mu_);
 
  private:

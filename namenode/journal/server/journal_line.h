@@ -1,25 +1,28 @@
-// Requests to one journal over a call that stays open, each answered by its number: a gRPC call for
-// each would cost more than all the rest of a small append.
+// A NameNode's end of a line to one JournalNode (line_frame.h).
 //
-//   request = number, 8 bytes | the request
-//   answer  = number, 8 bytes | 0 | the answer
-//                             | an error's Code, 1 byte | its text
+// The line is only a shortcut. What it does not take goes over gRPC: while it is not connected, while a
+// request is under way on it, and what is large. It logs a line whenever it comes up or goes down.
 //
-// Owns:    the open call; when it ends, the next request opens another. Borrows channel and timer.
-// Threads: thread-safe. `done` comes on the channel's executor or the timer's thread, without a lock.
-// Life:    the destructor ends the call and waits for that. It is not called on the executor.
-// Fails:   kUnavailable when the call ends, kDeadlineExceeded when no answer comes in time.
+// Owns:    the connection and a thread, which dials again and again and takes the answers.
+// Threads: thread-safe. `done` comes on the line's thread, without a lock.
+// Life:    the destructor fails the request under way, and waits for an attempt to connect: a look-up
+//          of the name, and half a second at most. It is not called by a `done`.
+// Fails:   a request with kUnavailable when the connection ends or cannot carry the answer; with
+//          kDeadlineExceeded when no answer comes in time, which ends the connection.
 #pragma once
 
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
+#include <thread>
 
 #include "common/base/clock.h"
 #include "common/base/status.h"
-#include "common/concurrent/timer.h"
-#include "common/grpc/channel.h"
-#include "common/grpc/server.h"
+#include "common/concurrent/mutex.h"
+#include "common/grpc/cluster_secret.h"
+#include "common/net/socket.h"
+#include "namenode/journal/server/line_frame.h"
 
 namespace tusk::namenode {
 
@@ -27,25 +30,35 @@ class JournalLine {
  public:
   using Done = std::function<void(StatusOr<std::string>)>;
 
-  JournalLine(GrpcChannel* channel, const char* method, Timer* timer, Duration limit);
+  // `limit` is the time that an answer may take. The clock dates the signature, and outlives this.
+  JournalLine(HostPort to, ClusterSecret secret, const Clock* clock, Duration limit);
   ~JournalLine();
 
-  void Ask(const std::string& request, Done done);
-
-  // The other end: `answer` is called for each request, and calls back once.
-  using Answer = std::function<void(const std::string& request, GrpcReply reply)>;
-  static void AddTo(GrpcServices* services, const char* method, Answer answer);
+  // False when the line does not take the request: then `done` is never called.
+  bool TryAsk(LineTag tag, std::string_view request, const Done& done) EXCLUDES(mu_);
 
  private:
-  struct State;
+  void Run() EXCLUDES(mu_);
+  // Fails unless the JournalNode welcomes us.
+  StatusOr<std::shared_ptr<Socket>> Connect() EXCLUDES(mu_);
+  // Until the connection ends; answers why it has.
+  Status TakeAnswers(Socket* socket) EXCLUDES(mu_);
+  Done TakeDone() EXCLUDES(mu_);
 
-  GrpcStreamPtr Open();
-
-  GrpcChannel* const channel_;
-  const char* const method_;
+  const HostPort to_;
+  const ClusterSecret secret_;
+  const Clock* const clock_;
   const Duration limit_;
-  const std::shared_ptr<State> state_;
-  TimerHandle timer_;  // last
+
+  Mutex mu_;
+  CondVar stopping_;
+  bool stopped_ GUARDED_BY(mu_) = false;
+  std::shared_ptr<Socket> socket_ GUARDED_BY(mu_);  // null: not connected
+  bool welcomed_ GUARDED_BY(mu_) = false;
+  Done done_ GUARDED_BY(mu_);  // null: no request is under way
+  Deadline due_ GUARDED_BY(mu_);
+
+  std::thread thread_;
 };
 
 }  // namespace tusk::namenode

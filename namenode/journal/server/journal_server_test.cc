@@ -3,13 +3,13 @@
 
 #include "common/concurrent/notification.h"
 #include "common/concurrent/thread_pool.h"
-#include "common/grpc/server.h"
 #include "common/io/frame_file.h"
 #include "common/testing/status_matchers.h"
 #include "common/testing/temp_dir.h"
 #include "namenode/edits/open_log.h"
 #include "namenode/journal/server/journal_codec.h"
-#include "namenode/journal/server/journal_host.h"
+#include "namenode/journal/server/journal_port.h"
+#include "namenode/journal/server/line_frame.h"
 #include "namenode/journal/server/quorum_client.h"
 
 namespace tusk::namenode {
@@ -61,25 +61,20 @@ class Node {
         host_(dir, std::chrono::milliseconds(500), Env::Posix(), Clock::Real(),
               [](const std::string&, const std::string&) { return nullptr; }) {
     EXPECT_OK(host_.Start());
-    GrpcServices services;
-    host_.AddTo(&services);
-    auto server = GrpcServer::Start({.host = "127.0.0.1"}, std::move(services), Secret(),
-                                    Clock::Real(), &calls_);
-    EXPECT_OK(server);
-    server_ = std::move(server).value();
+    port_ = JournalPort::Start({"127.0.0.1", 0}, &host_, Secret(), Clock::Real(), &calls_).value();
   }
   ~Node() {
-    server_->Stop(std::chrono::milliseconds(100));
+    port_->Stop();
     host_.Stop();
   }
 
   static ClusterSecret Secret() { return *ClusterSecret::FromBytes(std::string(32, 's')); }
-  std::string address() const { return "127.0.0.1:" + std::to_string(server_->port()); }
+  std::string address() const { return "127.0.0.1:" + std::to_string(port_->port()); }
 
  private:
   ThreadPool calls_;
   JournalHost host_;
-  std::unique_ptr<GrpcServer> server_;
+  std::unique_ptr<JournalPort> port_;
 };
 
 class JournalServerTest : public testing::Test {
@@ -150,6 +145,20 @@ TEST_F(JournalServerTest, TheNextWriterFindsWhatTwoOfThreeHave) {
   auto second = Connect();
   EXPECT_THAT(Open(second.get()), ElementsAre("begin", "one", "two", "begin"));
   EXPECT_GT(epoch_, epoch);
+}
+
+TEST_F(JournalServerTest, EditsOnBothSidesOfWhatALineCarriesAreWrittenAndRead) {
+  ASSERT_OK(Form("CID"));
+  std::vector<std::string> edits = {"begin"};
+  auto first = Connect();
+  Open(first.get());
+  for (size_t size = kMaxLineBody - 600; size < kMaxLineBody + 100; size += 50) {
+    edits.emplace_back(size, static_cast<char>('a' + edits.size()));
+    ASSERT_OK(Append(first.get(), edits.back()));
+  }
+  first.reset();
+  edits.emplace_back("begin");
+  EXPECT_TRUE(Open(Connect().get()) == edits);
 }
 
 TEST_F(JournalServerTest, AQuorumIsFormedOnceAndOfEmptyJournalsOnly) {

@@ -1,15 +1,14 @@
-// One journal of a JournalNode, over gRPC.
+// One journal of a JournalNode, over gRPC or, where that is possible, over a line.
 //
-// Threads: thread-safe; answers come on the channel's executor.
+// Threads: thread-safe; answers come on the channel's executor or the line's thread.
 // Life:    the destructor waits for the answers that are due, for kAnswerLimit at most. It is not
-//          called on the executor, which outlives it.
+//          called by an answer. The executor outlives it.
 #pragma once
 
 #include <memory>
 #include <string>
 
 #include "common/concurrent/mutex.h"
-#include "common/concurrent/timer.h"
 #include "common/grpc/channel.h"
 #include "namenode/journal/journal_peer.h"
 #include "namenode/journal/server/journal_line.h"
@@ -20,8 +19,9 @@ class JournalStub final : public JournalPeer {
  public:
   static constexpr Duration kAnswerLimit = std::chrono::seconds(1);
 
-  // With a timer, which outlives it, requests go over calls that stay open.
-  JournalStub(std::unique_ptr<GrpcChannel> channel, std::string journal, Timer* timer = nullptr);
+  // `line` leads to the same JournalNode; it is null for those who ask only now and then.
+  JournalStub(std::unique_ptr<GrpcChannel> channel, std::string journal,
+              std::unique_ptr<JournalLine> line = nullptr);
   ~JournalStub() override;
 
   const std::string& name() const override { return channel_->target(); }
@@ -36,14 +36,13 @@ class JournalStub final : public JournalPeer {
     int count GUARDED_BY(mu) = 0;
   };
 
-  void Send(JournalLine* line, const char* method, StatusOr<std::string> request,
-            std::function<void(StatusOr<std::string>)> done);
+  void Send(LineTag tag, const char* method, StatusOr<std::string> request, JournalLine::Done done);
+  void SendByGrpc(const char* method, std::string request, JournalLine::Done done);
 
   const std::unique_ptr<GrpcChannel> channel_;
   const std::string journal_;
-  std::unique_ptr<JournalLine> calls_;
-  std::unique_ptr<JournalLine> reads_;
   const std::shared_ptr<Due> due_ = std::make_shared<Due>();
+  std::unique_ptr<JournalLine> line_;
 };
 
 }  // namespace tusk::namenode

@@ -7,18 +7,17 @@
 #include "common/config/core_keys.h"
 #include "common/config/journal_keys.h"
 #include "common/grpc/channel.h"
-#include "common/grpc/server.h"
 #include "common/io/directory_mode.h"
 #include "common/io/env.h"
 #include "common/net/own_host.h"
 #include "common/security/user.h"
 #include "namenode/journal/server/journal_host.h"
+#include "namenode/journal/server/journal_port.h"
 #include "namenode/journal/server/journal_stub.h"
 
 namespace tusk::namenode {
 namespace {
 
-constexpr Duration kStopLimit = std::chrono::milliseconds(200);
 constexpr int kDefaultPort = 8485;
 
 // This machine by the name that the quorum has for it. The way to another member shows its address
@@ -90,20 +89,17 @@ class JournalnodeServer::Parts {
     RETURN_IF_ERROR(host_->Start([&](const std::string& name, const JournalRecord& record) {
       return CheckFitsQuorum(name, record, secret);
     }));
-    GrpcServices services;
-    host_->AddTo(&services);
-    ASSIGN_OR_RETURN(server_,
-                     GrpcServer::Start({.host = options_.bind.host, .port = options_.bind.port},
-                                       std::move(services), secret, clock_, &calls_));
+    ASSIGN_OR_RETURN(port_,
+                     JournalPort::Start(options_.bind, host_.get(), secret, clock_, &calls_));
     return Status::Ok();
   }
 
   void Stop() {
-    if (server_ != nullptr) server_->Stop(kStopLimit);
+    if (port_ != nullptr) port_->Stop();
     if (host_ != nullptr) host_->Stop();
   }
 
-  int port() const { return server_->port(); }
+  int port() const { return port_->port(); }
 
  private:
   // Our own port is not open yet, so only the others answer.
@@ -124,7 +120,7 @@ class JournalnodeServer::Parts {
   ThreadPool answers_;  // of other JournalNodes
   std::unique_ptr<FileLock> lock_;
   std::unique_ptr<JournalHost> host_;
-  std::unique_ptr<GrpcServer> server_;
+  std::unique_ptr<JournalPort> port_;
 };
 
 StatusOr<std::unique_ptr<JournalnodeServer>> JournalnodeServer::Start(

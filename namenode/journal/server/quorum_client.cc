@@ -19,12 +19,16 @@ constexpr int kThreads = 2;
 
 std::vector<std::unique_ptr<JournalPeer>> Connect(const QuorumAddress& address,
                                                   const ClusterSecret& secret, const Clock* clock,
-                                                  Executor* executor, Timer* timer = nullptr) {
+                                                  Executor* executor, bool with_lines) {
   std::vector<std::unique_ptr<JournalPeer>> journals;
   for (const std::string& node : address.journal_nodes) {
     auto channel = std::make_unique<GrpcChannel>(
         GrpcChannel::Options{.target = node, .caller = "namenode"}, secret, clock, executor);
-    journals.push_back(std::make_unique<JournalStub>(std::move(channel), address.journal, timer));
+    auto line = with_lines ? std::make_unique<JournalLine>(ParseHostPort(node, kPort).value(),
+                                                           secret, clock, JournalStub::kAnswerLimit)
+                           : nullptr;
+    journals.push_back(
+        std::make_unique<JournalStub>(std::move(channel), address.journal, std::move(line)));
   }
   return journals;
 }
@@ -61,7 +65,8 @@ StatusOr<QuorumAddress> QuorumAddress::Parse(const std::string& uri) {
 }
 
 QuorumConnection::QuorumConnection(const QuorumAddress& address, const ClusterSecret& secret)
-    : answers_("quorum", 1), journals_(Connect(address, secret, Clock::Real(), &answers_)) {}
+    : answers_("quorum", 1),
+      journals_(Connect(address, secret, Clock::Real(), &answers_, /*with_lines=*/false)) {}
 
 QuorumClient::QuorumClient(const QuorumAddress& address, const std::string& cluster_id,
                            std::string first_record, const ClusterSecret& secret,
@@ -72,7 +77,7 @@ QuorumClient::QuorumClient(const QuorumAddress& address, const std::string& clus
           QuorumJournalOptions{.cluster_id = cluster_id,
                                .process = process_,
                                .first_record = std::move(first_record)},
-          Connect(address, secret, clock, &answers_, timer), clock, timer,
+          Connect(address, secret, clock, &answers_, /*with_lines=*/true), clock, timer,
           Random(SecureRandomSeed()))) {}
 
 QuorumClient::~QuorumClient() {

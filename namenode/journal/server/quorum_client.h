@@ -1,4 +1,4 @@
-// The edit log on the JournalNodes that a configuration names: QuorumJournal over gRPC.
+// The edit log on the JournalNodes that a configuration names: QuorumJournal over the network.
 //
 // Owns:    the connections and the threads that take their answers.
 // Threads: thread-safe.
