@@ -19,10 +19,9 @@ class OverlayEnv::MemoryFile final : public File {
 
   StatusOr<size_t> ReadAt(int64_t offset, char* to, size_t size) override {
     MutexLock lock(bytes_->mu);
-    const std::string& content = bytes_->content;
-    const size_t at = std::min(static_cast<size_t>(offset), content.size());
-    const size_t got = std::min(size, content.size() - at);
-    if (got > 0) std::memcpy(to, content.data() + at, got);
+    const size_t at = std::min(static_cast<size_t>(offset), bytes_->content.size());
+    const size_t got = std::min(size, bytes_->content.size() - at);
+    if (got > 0) std::memcpy(to, bytes_->content.data() + at, got);
     return got;
   }
   Status WriteAt(int64_t offset, std::string_view bytes) override {

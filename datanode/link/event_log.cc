@@ -142,12 +142,12 @@ void EventLog::TrimLocked() {
     any_connected = true;
     taken_by_connected = std::min(taken_by_connected, place->taken);
   }
-  const auto may_go = [&](const ReplicaEvent& oldest) {
-    if (events_.size() > max_kept_ || oldest.number <= taken_by_all) return true;
-    return any_connected && events_.size() > max_kept_for_absent_ &&
-           oldest.number <= taken_by_connected;
-  };
-  while (!events_.empty() && may_go(events_.front())) events_.pop_front();
+  for (; !events_.empty(); events_.pop_front()) {
+    const uint64_t oldest = events_.front().number;
+    const bool only_for_absent = any_connected && oldest <= taken_by_connected;
+    const size_t room = only_for_absent ? std::min(max_kept_, max_kept_for_absent_) : max_kept_;
+    if (oldest > taken_by_all && events_.size() <= room) return;
+  }
 }
 
 bool EventLog::HasAnswered(BlockId block, uint64_t first_unread) const {
@@ -195,11 +195,11 @@ void EventReader::SetConnected(bool connected) {
 
 std::vector<ReplicaEvent> EventReader::After(uint64_t after, size_t max) const {
   MutexLock lock(log_->mu_);
-  const auto& events = log_->events_;
-  const uint64_t first = log_->last_ - events.size();  // the number before the oldest kept
+  const size_t kept = log_->events_.size();
+  const uint64_t first = log_->last_ - kept;  // the number before the oldest kept
   const uint64_t skip = after > first ? after - first : 0;
   std::vector<ReplicaEvent> result;
-  for (size_t i = skip; i < events.size() && result.size() < max; ++i) result.push_back(events[i]);
+  for (size_t i = skip; i < kept && result.size() < max; ++i) result.push_back(log_->events_[i]);
   return result;
 }
 

@@ -104,9 +104,13 @@ class Reducer : public internal::ReduceReference<K2, GroupValues<V2>, EmitContex
   using Values = GroupValues<V2>;
 
   virtual void Setup(Context& /*context*/) {}
+  // It hides the form by reference on purpose: that one is there for `override` alone.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Woverloaded-virtual"
   virtual void Reduce(Argument<K2> /*key*/, Values& /*values*/, Context& context) {
     context.Fail(UnimplementedError("this Reducer's Reduce takes its key in another form"));
   }
+#pragma GCC diagnostic pop
   virtual void Cleanup(Context& /*context*/) {}
 };
 

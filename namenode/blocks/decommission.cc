@@ -118,10 +118,11 @@ void BlockManager::KeepNodesOfLocked(BlockId block, std::set<NodeIndex>* leaving
 // A file that is being written needs the minimum on nodes that stay.
 void BlockManager::KeepNodesOfPipelineLocked(const UnderConstruction& pipeline,
                                              std::set<NodeIndex>* leaving) {
-  const auto staying = std::count_if(
-      pipeline.replicas.begin(), pipeline.replicas.end(), [&](const ExpectedReplica& replica) {
-        return nodes_[replica.node].connected && nodes_[replica.node].admin == AdminState::kNormal;
-      });
+  int32_t staying = 0;
+  for (const ExpectedReplica& replica : pipeline.replicas) {
+    const NodeState& node = nodes_[replica.node];
+    if (node.connected && node.admin == AdminState::kNormal) ++staying;
+  }
   if (staying >= options_.min_replication) return;
   for (const ExpectedReplica& replica : pipeline.replicas) leaving->erase(replica.node);
 }
