@@ -48,6 +48,23 @@ std::optional<Trouble> JournalTrouble(const JournalStatus& journal, bool lagging
                  "see its log, its disk and the network to it. It catches up by itself"};
 }
 
+// What is committed is on a majority, so a majority can lack it only after its disks were put back.
+// Nobody has the missing edits then, and no journal catches up. Only the writer knows this for sure.
+bool MostAreOlderCopies(const std::vector<JournalStatus>& journals) {
+  const auto older = std::ranges::count_if(journals, [](const JournalStatus& journal) {
+    return journal.error.empty() && journal.counts && journal.state.last.txid < journal.committed;
+  });
+  return older > std::ssize(journals) / 2;
+}
+
+Trouble OlderCopies() {
+  return {Kind::kJournalFailed, "the edit log",
+          "has lost its newest edits, as most JournalNodes were put back from older copies",
+          "leave the NameNodes running, as they have those edits in memory; stop the JournalNodes, "
+          "move their directories away, start them, and run `tusk journalnode -replace -force`",
+          kUsualDelay};
+}
+
 // `most_heard` is the number of DataNodes that the best placed NameNode hears.
 std::optional<Trouble> NamenodeTrouble(const std::string& subject, const Standing& standing,
                                        int most_heard, const std::string& why_unready) {
@@ -94,6 +111,7 @@ void HealthMonitor::CheckJournals(std::vector<Trouble>* present) {
   const std::vector<JournalStatus> journals = deps_.journals();
   const TimePoint now = deps_.clock->Now();
   MutexLock lock(mu_);
+  if (active_ && MostAreOlderCopies(journals)) return present->push_back(OlderCopies());
   lags_.resize(journals.size());
   for (size_t i = 0; i < journals.size(); ++i) {
     const JournalStatus& journal = journals[i];

@@ -70,7 +70,7 @@ TEST_F(HealthMonitorTest, AJournalHasOneTroubleAtATimeTheWorstOne) {
 TEST_F(HealthMonitorTest, AJournalLagsByTimeNotByTheNumberOfEdits) {
   for (int64_t second = 1; second < 20; ++second) {
     journal_.held = journal_.committed;
-    journal_.committed = TxId(second * 100'000);
+    journal_.state.last.txid = journal_.committed = TxId(second * 100'000);
     EXPECT_THAT(ToldAfter(1), IsEmpty());
   }
   journal_.held = TxId(journal_.committed.value() - 1);
@@ -79,6 +79,14 @@ TEST_F(HealthMonitorTest, AJournalLagsByTimeNotByTheNumberOfEdits) {
   EXPECT_EQ(monitor_.Journals()[0].lag, std::chrono::seconds(5));
   journal_.held = journal_.committed;
   EXPECT_THAT(ToldAfter(1), IsEmpty());
+}
+
+TEST_F(HealthMonitorTest, AMajorityThatLacksCommittedEditsIsNotSaidToCatchUp) {
+  journal_.held = journal_.state.last.txid = TxId(72);
+  journal_.committed = TxId(143);
+  EXPECT_THAT(ToldAfter(10), ElementsAre(HasSubstr("were put back from older copies")));
+  journal_.error = "refused";  // Its last known state proves nothing.
+  EXPECT_THAT(ToldAfter(4), ElementsAre(HasSubstr("does not answer")));
 }
 
 TEST_F(HealthMonitorTest, AStandbyThatIsAwayDeafOrUnreadyIsTold) {

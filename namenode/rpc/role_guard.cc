@@ -5,8 +5,10 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "namenode/ha/ha_role.h"
+#include "namenode/ha/repeated_calls.h"
 #include "proto/hadoop/client_namenode_admin.pb.h"
 
 namespace tusk::namenode {
@@ -67,13 +69,29 @@ void Refuse(RpcCall* call, Category category) {
                                 Reason::kStandby));
 }
 
+// Puts a refusal of superseded copies before `run`.
+RpcProtocol::Handler NewestCopyOnly(const std::shared_ptr<RepeatedCalls>& repeated,
+                                    RpcProtocol::Handler run) {
+  return [repeated, run = std::move(run)](const std::shared_ptr<RpcCall>& call) {
+    if (!repeated->IsSuperseded({call->client_id(), call->call_id(), call->retry_count()})) {
+      return run(call);
+    }
+    call->SkipReplyGate();
+    call->Finish(AbortedError("the client has sent this call again, and only that copy is run",
+                              Reason::kRetriable));
+  };
+}
+
 }  // namespace
 
 void GuardByRole(HaRole* role, Executor* executor, RpcProtocol* protocol) {
+  const auto repeated = std::make_shared<RepeatedCalls>();
   protocol->WrapHandlers([=](const RpcProtocol::Method& method) -> RpcProtocol::Handler {
     const bool sets_safe_mode = method.name == "setSafeMode";
     const Category usual = CategoryOf(method.name);
-    return [=, run = method.handler](const std::shared_ptr<RpcCall>& call) {
+    const RpcProtocol::Handler run =
+        usual == Category::kRead ? method.handler : NewestCopyOnly(repeated, method.handler);
+    return [=](const std::shared_ptr<RpcCall>& call) {
       if (role->MayRunAtOnce(call->arrived())) return run(call);
       const Category category =
           sets_safe_mode ? CategoryOf(static_cast<const proto::hdfs::SetSafeModeRequestProto&>(

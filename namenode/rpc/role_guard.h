@@ -11,7 +11,8 @@ class HaRole;
 
 // Puts itself before the methods that `protocol` has by now. A call that only an active NameNode
 // answers is held until it is clear which one is (HaRole::Admit). When it is this one, the call
-// runs on `executor`. Both outlive the server.
+// runs on `executor`. Both outlive the server. A call that may change something is refused once a later
+// copy of it has run (RepeatedCalls).
 void GuardByRole(HaRole* role, Executor* executor, RpcProtocol* protocol);
 
 }  // namespace tusk::namenode

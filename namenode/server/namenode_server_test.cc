@@ -7,12 +7,15 @@
 
 #include <filesystem>
 #include <fstream>
+#include <future>
 
 #include "common/http/http_client.h"
 #include "common/io/env.h"
+#include "common/rpc/client.h"
 #include "common/testing/status_matchers.h"
 #include "common/testing/temp_dir.h"
 #include "namenode/edits/storage_dir.h"
+#include "proto/hadoop/client_namenode_namespace.pb.h"
 
 namespace tusk::namenode {
 namespace {
@@ -62,6 +65,36 @@ TEST_F(NamenodeServerTest, ServesItsPagesMetricsAndFsckOfAnEmptyNamespace) {
   EXPECT_THAT(Get(*server, "/fsck?path=/&ugi=" + ProcessUserName().value()),
               AllOf(HasSubstr("Status: HEALTHY\n"), HasSubstr(" Total dirs:\t\t\t1\n"),
                     EndsWith("The filesystem under path '/' is HEALTHY\n")));
+}
+
+TEST_F(NamenodeServerTest, TheFirstCopyOfACallDoesNotRunAfterItsRepetition) {
+  Format();
+  ASSERT_OK_AND_ASSIGN(const auto server, Start());
+  RpcClient client;
+  const auto send = [&](std::string_view method, const auto& request, int32_t id, int32_t count) {
+    const auto answer = std::make_shared<std::promise<Status>>();
+    client.Start({"127.0.0.1", server->rpc_port()}, {.user = ProcessUserName().value()},
+                 {.protocol = "org.apache.hadoop.hdfs.protocol.ClientProtocol",
+                  .method = method,
+                  .body = std::make_shared<const std::string>(request.SerializeAsString()),
+                  .call_id = id,
+                  .retry_count = count},
+                 [answer](const StatusOr<std::string>& body) { answer->set_value(body.status()); });
+    return answer->get_future().get();
+  };
+  proto::hdfs::DeleteRequestProto remove;
+  remove.set_src("/out");
+  remove.set_recursive(true);
+  proto::hdfs::MkdirsRequestProto make;
+  make.set_src("/out");
+  make.mutable_masked()->set_perm(0755);
+  make.set_createparent(true);
+
+  ASSERT_OK(send("delete", remove, 1, 1));  // It finds nothing, and so logs nothing.
+  ASSERT_OK(send("mkdirs", make, 2, 0));
+  EXPECT_EQ(send("delete", remove, 1, 0).reason(), Reason::kRetriable);
+  EXPECT_THAT(Get(*server, "/fsck?path=/out&ugi=" + ProcessUserName().value()),
+              EndsWith("is HEALTHY\n"));
 }
 
 TEST_F(NamenodeServerTest, FsckIsForTheSuperuserAndRefusesWhatItDoesNotDo) {

@@ -70,9 +70,16 @@ Status RebuildQuorum(const Configuration& conf) {
   if (cluster_id.empty()) return chosen.status();  // nobody has answered
   const QuorumSurvey survey = quorum.Survey(cluster_id);
   if (survey.MajorityIsIntact()) {
+    // The NameNodes were asked first, so the journals cannot merely be late.
+    const bool older =
+        chosen.ok() && survey.Newest().last.txid < answers[*chosen].standing->durable;
     return FailedPreconditionError(
-        "a majority of the JournalNodes is intact and nothing is lost: run -replace without -force "
-        "where one is damaged");
+        older
+            ? "the JournalNodes are older copies, and a NameNode knows newer edits: stop them, "
+              "move "
+              "their directories away, start them, and run this again"
+            : "a majority of the JournalNodes is intact and nothing is lost: run -replace without "
+              "-force where one is damaged");
   }
   RETURN_IF_ERROR(survey.CheckAllAreOurs());
   RETURN_IF_ERROR(chosen.status());

@@ -227,7 +227,8 @@ class OperatorRun final : public SimRun {
     }
   }
 
-  // Ends all faults, and waits until one NameNode is active and the other one has followed it.
+  // Ends all faults, and waits until one NameNode is active and the other one has applied new edits of
+  // it, and both have images that the journals continue. Only then are both whole, as the next task assumes.
   void Settle() {
     Heal();
     for (const auto& datanode : datanodes_) datanode->Start();
@@ -238,6 +239,7 @@ class OperatorRun final : public SimRun {
         if (stuck_[i] && active == 1 - i) {
           Count("+ images taken from the other NameNode");
           Restart(i, CopyOf(pair_[*active]->image()));
+          goal.reset();
         }
         if (!stuck_[i]) pair_[i]->Start();
         // An old namespace waits in vain for the blocks of files that were deleted since.
@@ -249,9 +251,12 @@ class OperatorRun final : public SimRun {
       if (!active.has_value() || !pair_[1 - *active]->up()) {
         goal.reset();
       } else if (!goal.has_value()) {
-        goal = TxId(pair_[*active]->standing().durable.value() + 5);
+        goal =
+            TxId(std::max(pair_[0]->standing().durable, pair_[1]->standing().durable).value() + 5);
       } else if (const auto other = pair_[1 - *active]->standing();
-                 other.durable >= *goal && other.durable <= pair_[*active]->standing().durable) {
+                 other.durable >= *goal && other.durable <= pair_[*active]->standing().durable &&
+                 HasOwnImage(0, *goal) && HasOwnImage(1, *goal)) {
+        image_replaced_ = {};
         return;
       }
       Go(milliseconds(250));
@@ -259,7 +264,13 @@ class OperatorRun final : public SimRun {
     if (sound()) Violated("the pair does not come back");
   }
 
+  // The journals may be purged up to the image that a NameNode had before it was given an older one.
+  bool HasOwnImage(int index, TxId goal) const {
+    return !image_replaced_[index] || pair_[index]->imaged() >= goal;
+  }
+
   void Restart(int index, std::unique_ptr<MemoryStore> image) {
+    image_replaced_[index] = true;
     pair_[index]->Kill();
     pair_[index]->SetImage(std::move(image));
     stuck_[index] = false;
@@ -390,7 +401,7 @@ class OperatorRun final : public SimRun {
     Count("masters copied back");
     datanodes_[world_.random().Below(kDatanodes)]->Kill();
     ++generation_;
-    for (int round = 0; round < 2; ++round) {  // until no restart and no message is under way
+    for (int round = 0; round < 3; ++round) {  // until no restart and no message is under way
       for (SimNamenode* const namenode : pair_) namenode->Kill();
       Go(seconds(3));
     }
@@ -413,7 +424,8 @@ class OperatorRun final : public SimRun {
   int generation_ = 0;
 
   std::array<bool, kNamenodes> stuck_{};
-  int on_spares_ = -1;  // the machine whose configuration names them
+  std::array<bool, kNamenodes> image_replaced_{};  // since the pair last settled
+  int on_spares_ = -1;                             // the machine whose configuration names them
   std::array<std::unique_ptr<MemoryStore>, kNamenodes> images_;
   std::array<Files, kJournals> journal_files_;
   bool copy_is_of_this_log_ = false;

@@ -17,6 +17,7 @@ SimClient::SimClient(World* world, int node, Surroundings surroundings)
       node_(node),
       name_("c" + std::to_string(node)),
       home_("/" + name_),
+      client_id_("client-" + name_ + std::string(9 - name_.size(), '-')),
       around_(std::move(surroundings)) {}
 
 void SimClient::Start() {
@@ -40,8 +41,9 @@ void SimClient::Resume() {
 
 void SimClient::Ask(const std::string& /*what*/, const Call& call, Done done) {
   Caller caller{.user = {.name = "hdfs"}, .host = "10.0.0." + std::to_string(node_)};
-  caller.client_id = "client-" + name_ + std::string(9 - name_.size(), '-');
+  caller.client_id = client_id_;
   caller.call_id = ++calls_;
+  retry_count_ = 0;
   Try([caller, call](Namesystem* ns,
                      const std::function<void(SimAnswer)>& answer) { call(caller, ns, answer); },
       done);
@@ -49,6 +51,7 @@ void SimClient::Ask(const std::string& /*what*/, const Call& call, Done done) {
 
 void SimClient::Try(const SimCall& call, const Done& done) {
   const int attempt = ++attempt_;
+  const namenode::CallCopy copy{client_id_, calls_, retry_count_++};
   SimNamenode* const namenode = around_.namenodes[current_];
   struct Connection {
     bool used = false;  // it brings the call once, however often the network does
@@ -62,7 +65,7 @@ void SimClient::Try(const SimCall& call, const Done& done) {
     connection->closed = !world_->random().OneIn(3);
     GoOnElsewhere(call, done);
   });
-  world_->Send(node_, namenode->node(), [this, namenode, attempt, call, done, connection] {
+  world_->Send(node_, namenode->node(), [=, this] {
     if (std::exchange(connection->used, true)) return;
     const auto reply = [this, namenode, attempt, call, done](const SimAnswer& answer) {
       world_->Send(namenode->node(), node_, [this, attempt, call, done, answer] {
@@ -77,7 +80,7 @@ void SimClient::Try(const SimCall& call, const Done& done) {
         done(answer);
       });
     };
-    namenode->Serve(call, reply, [connection] { return connection->closed; });
+    namenode->Serve(call, reply, [connection] { return connection->closed; }, copy);
   });
 }
 

@@ -68,10 +68,12 @@ class SimClient {
   const int node_;
   const std::string name_;
   const std::string home_;
+  const std::string client_id_;
   const Surroundings around_;
   size_t current_ = 0;
   int attempt_ = 0;  // late answers to earlier ones are dropped
   int32_t calls_ = 0;
+  int32_t retry_count_ = 0;  // of the next copy of the call under way
   int names_ = 0;
   int64_t answers_ = 0;
   int64_t given_up_ = 0;

@@ -42,6 +42,7 @@ struct SimNamenode::Life {
   Life(World* world, int node) : executor(world, node) {}
 
   LifeExecutor executor;
+  namenode::RepeatedCalls repeated;
   std::unique_ptr<namenode::QuorumJournal> journal;
   std::unique_ptr<namenode::DatanodeManager> datanodes;
   std::unique_ptr<namenode::BlockManager> blocks;
@@ -258,11 +259,12 @@ const namenode::BlockManager& SimNamenode::blocks() const {
 // ---- clients -----------------------------------------------------------------------------------
 
 void SimNamenode::Serve(const SimCall& call, std::function<void(SimAnswer)> reply,
-                        std::function<bool()> closed) {
+                        std::function<bool()> closed, const namenode::CallCopy& copy) {
   if (!up() || closed()) return;  // as the RPC server does
   Life* const life = life_.get();
   const TxId acknowledged = run_->witness().acknowledged();
   const auto run = [=, this] {
+    if (life->repeated.IsSuperseded(copy)) return;  // Nobody waits for its answer.
     call(life->namesystem.get(), [=, this](const SimAnswer& answer) {
       life->gate->Hold([=, this, seen = life->namesystem->last_txid()](const Status& may) {
         if (!may.ok()) return reply({.status = may});

@@ -16,6 +16,7 @@
 #include "namenode/ha/answer_gate.h"
 #include "namenode/ha/ha_role.h"
 #include "namenode/ha/peer_watch.h"
+#include "namenode/ha/repeated_calls.h"
 #include "namenode/journal/quorum_journal.h"
 #include "namenode/namesystem/namesystem.h"
 #include "tests/sim/sim_run.h"
@@ -71,10 +72,10 @@ class SimNamenode final : public namenode::DatanodeCommander, public namenode::L
   const namenode::BlockManager& blocks() const;
 
   // A call that has arrived. `reply` is called once, or never. `closed` says whether this machine has
-  // seen the end of the call's connection.
+  // seen the end of the call's connection. The client id in `copy` outlives the call.
   void Serve(
       const SimCall& call, std::function<void(SimAnswer)> reply,
-      std::function<bool()> closed = [] { return false; });
+      std::function<bool()> closed = [] { return false; }, const namenode::CallCopy& copy = {});
 
   // From DataNodes. `session` tells a connection from those before it.
   void Register(SimDatanode* datanode, int64_t session, const DatanodeRegistration& registration);
