@@ -316,7 +316,9 @@ void BlockManager::CommitLocked(RecordIndex index) {
   std::vector<PendingCopies::Awaited> awaited;
   for (const ExpectedReplica& replica : replicas) {
     const bool older = replica.reported && replica.generation_stamp < block.generation_stamp;
-    if (older || replica.IsFinal(block) || pipeline.IsDropped(replica.node) ||
+    // A copy that has arrived during an append gets none of the new bytes.
+    const bool bystander = pipeline.pipeline_known && replica.reported && !replica.in_pipeline;
+    if (older || bystander || replica.IsFinal(block) || pipeline.IsDropped(replica.node) ||
         !nodes_[replica.node].connected) {
       continue;
     }

@@ -210,6 +210,17 @@ TEST_F(BlockManagerTest, ANodeThatFellOutOfAnAppendWithoutANewStampIsGivenACopy)
   EXPECT_EQ(copies[0].second.targets[0].id.uuid, Uuid(3));
 }
 
+TEST_F(BlockManagerTest, ACopyThatArrivesDuringAnAppendIsKnownToBeOutOfDateAtItsEnd) {
+  const Block first = Complete(1, {1}, 2);
+  const Block longer = BlockOf(1, 1001, 2 * kBlockBytes);
+  blocks_.Apply({BlockReopened{first.id, {{Uuid(1), Storage(1)}}}});
+  Received(2, first);
+  Received(1, longer);
+  Commit(longer);
+  EXPECT_EQ(blocks_.View(first.id)->live, 1);
+  EXPECT_EQ(blocks_.View(first.id)->corrupt, 1);
+}
+
 TEST_F(BlockManagerTest, OfAPipelineCountOnlyKnownNodesEachOnce) {
   Open(1, {1, 2}, 2);
   blocks_.Apply({PipelineChanged{BlockOf(1, 1002, 0),

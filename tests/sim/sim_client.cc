@@ -65,8 +65,8 @@ void SimClient::Try(const SimCall& call, const Done& done) {
     connection->closed = !world_->random().OneIn(3);
     GoOnElsewhere(call, done);
   });
-  world_->Send(node_, namenode->node(), [=, this] {
-    if (std::exchange(connection->used, true)) return;
+  world_->Send(node_, namenode->node(), [=, this, life = namenode->life()] {
+    if (std::exchange(connection->used, true) || life != namenode->life()) return;
     const auto reply = [this, namenode, attempt, call, done](const SimAnswer& answer) {
       world_->Send(namenode->node(), node_, [this, attempt, call, done, answer] {
         if (attempt != attempt_) return;

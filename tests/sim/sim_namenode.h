@@ -67,6 +67,8 @@ class SimNamenode final : public namenode::DatanodeCommander, public namenode::L
   // Every path, with its blocks.
   std::string Dump();
   // Whether this process has been active and is not any more.
+  // Counts its processes. A connection ends with the process that it was made to.
+  int life() const { return lives_; }
   bool has_stepped_down() const { return epoch_ != 0 && !MayAnswer(); }
   namenode::Namesystem* namesystem();
   const namenode::BlockManager& blocks() const;

@@ -56,7 +56,8 @@ void SimOpenFiles::Try(const SimCall& call, const Done& done) {
     done(answer);
   };
   world_->After(node_, kAnswerLimit, elsewhere);
-  world_->Send(node_, namenode->node(), [=, this] {
+  world_->Send(node_, namenode->node(), [=, this, life = namenode->life()] {
+    if (life != namenode->life()) return;
     namenode->Serve(call, [=, this](const SimAnswer& answer) {
       world_->Send(namenode->node(), node_, [=] { answered(answer); });
     });
