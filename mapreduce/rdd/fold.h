@@ -218,7 +218,15 @@ void FoldInto(F&& function, Sum& sum, T&& value) {
     // Such a function says whether it has done something, as the insert of a set does.
     constexpr bool flag = in_place && std::is_same_v<Result, bool> && !std::is_same_v<Sum, bool>;
     CheckArgumentsFit<F, Sum, T>(sum, value);
-    if constexpr (flag || !std::is_constructible_v<Sum, Result>) {
+    if constexpr (flag && std::is_integral_v<Sum>) {
+      // Here the bool may be the new sum, as in `return a || b`, and only the call shows which.
+      const Sum before = sum;
+      const auto result = static_cast<Sum>(function(sum, value));
+      if (sum != before && sum != result) [[unlikely]] {
+        throw LostSum("a function changes its sum and also returns a bool: return nothing");
+      }
+      sum = result;
+    } else if constexpr (flag || !std::is_constructible_v<Sum, Result>) {
       function(sum, value);
     } else if constexpr (in_place) {
       AssignSum(sum, function(sum, value));

@@ -171,6 +171,13 @@ TEST_F(EverydayTypesTest, ASumThatOutgrowsItsZeroFailsTheJob) {
   EXPECT_THAT(large.Reduce([](int a, int b) { return a + b; }), MessageContains("does not fit"));
 }
 
+TEST_F(EverydayTypesTest, ABoolReturnedForANumberIsTheNewSum) {
+  const auto marks = session_.Parallelize(std::vector{0, 0, 1}, 1);
+  EXPECT_EQ(*marks.Reduce([](auto& a, auto& b) { return a || b; }), 1);
+  EXPECT_THAT(marks.Reduce([](int& sum, int b) { return (sum += b + 2) > 0; }),
+              MessageContains("changes its sum and also returns a bool"));
+}
+
 TEST_F(EverydayTypesTest, BoolsAndSmallUnsignedSumsOverflowLoudlyAndHashesWrap) {
   const auto add = [](int a, int b) { return a + b; };
   const auto bytes = session_.Parallelize(std::vector<uint8_t>{200, 200}, 1);
