@@ -84,21 +84,30 @@ class BadInput(WithContext):
         for made in (numbers, *map(numbers.mapPartitions, (list, tuple, set, dict.fromkeys))):
             self.assertEqual(made.mapPartitions(lambda part: [sum(part), sum(part), len(part)]).collect(), [6, 6, 4])
             self.assertEqual((made.reduce(add), made.countByValue()), (6, {0: 1, 1: 1, 2: 1, 3: 1}))
-        for made in (numbers, numbers.mapPartitions(list), numbers.sortBy(abs)):
+        keys = numbers.mapPartitions(lambda part: dict.fromkeys(part).keys())
+        for made in (numbers, numbers.mapPartitions(list), numbers.mapPartitions(tuple), keys, numbers.sortBy(abs)):
             self.assertEqual(made.mapPartitions(lambda part: [next(part), list(part)]).collect(), [0, [1, 2, 3]])
         self.assertIs(type(numbers.mapPartitions(list).mapPartitions(lambda part: [part]).first()), list)
         self.assertRaisesRegex(SparkException, "STOP_ITERATION", numbers.filter(callable).mapPartitions(next).count)
 
     def test_a_sequence_file_holds_pairs_of_one_type(self):
-        for number, pair in enumerate([(True, "unknown"), (1, True), (1.5, 2), (1.5, True), ("a", None), (1, 1 << 40)]):
+        for number, pair in enumerate([(True, "unknown"), (1, True), (2, 1.5), (1.5, True), ("a", None), (1, 1 << 40)]):
             with self.assertRaisesRegex(SparkException, r"is no \w+: name the classes"):
                 self.sc.parallelize(enumerate(pair), 1).saveAsSequenceFile(f"file://{self.folder}/{number}")
         for record in ("ab", (1, 2, 3)):
             with self.assertRaisesRegex(SparkException, "is no pair"):
                 self.sc.parallelize([record]).saveAsSequenceFile(f"file://{self.folder}/other")
         path, classes = f"file://{self.folder}/chosen", ("IntWritable", "DoubleWritable")
-        self.sc.parallelize(enumerate([1.5, 2]), 1).saveAsHadoopFile(path, "SequenceFileOutputFormat", *classes)
-        self.assertEqual(self.sc.sequenceFile(path).values().collect(), [1.5, 2.0])
+        self.sc.parallelize(enumerate([2, 1.5]), 1).saveAsHadoopFile(path, "SequenceFileOutputFormat", *classes)
+        self.assertEqual(self.sc.sequenceFile(path).values().collect(), [2.0, 1.5])
+        self.sc.parallelize(enumerate([1.5, 0]), 1).saveAsSequenceFile(path + "-by-the-first")
+        self.assertEqual(self.sc.sequenceFile(path + "-by-the-first").values().collect(), [1.5, 0.0])
+
+    def test_large_records_of_a_pickle_file_do_not_share_a_batch(self):
+        path = f"file://{self.folder}/large"
+        self.sc.range(3, numSlices=1).map(lambda n: bytes([n]) * 5_000_000).saveAsPickleFile(path)
+        self.assertEqual(self.sc.sequenceFile(path).count(), 3)
+        self.assertEqual(self.sc.pickleFile(path).map(max).collect(), [0, 1, 2])
 
     def test_a_traceback_has_source_that_only_the_program_knows_and_no_frame_of_ours(self):
         cell, names = "def half(n):\n    return 1 / n\n", {}

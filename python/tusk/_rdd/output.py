@@ -15,6 +15,7 @@ from tusk._worker import formats, writables
 from tusk.errors import needs_spark
 
 _OUTPUT = "mapreduce.output.fileoutputformat."
+_MOST_BATCH_BYTES = 8 << 20
 _SEPARATOR = "mapreduce.output.textoutputformat.separator"
 
 
@@ -34,10 +35,22 @@ def _with_codec(options: dict[str, str], codec: str | None) -> dict[str, str]:
     return options
 
 
+def _pickled_in_parts(batch: list[Any]) -> Iterator[bytes]:
+    """Halves a batch of large records until even the smallest runner can read each part again."""
+    data = dumps_for_file(batch)
+    if len(data) <= _MOST_BATCH_BYTES or len(batch) == 1:
+        yield data
+        return
+    del data
+    yield from _pickled_in_parts(batch[: len(batch) // 2])
+    yield from _pickled_in_parts(batch[len(batch) // 2 :])
+
+
 def _pickled(size: int | None, records: Iterator[Any]) -> Iterator[tuple[bytes, bytes]]:
     records = iter(records)
     if size:
-        batches: Iterator[bytes] = map(dumps_for_file, iter(lambda: list(islice(records, size)), []))
+        lists = iter(lambda: list(islice(records, size)), [])
+        batches: Iterator[bytes] = (part for batch in lists for part in _pickled_in_parts(batch))
     else:
         batches = Batcher(dumps_for_file).batches(records)
     return ((b"", writables.wrap_pickle(batch)) for batch in batches)
@@ -95,7 +108,7 @@ class Output(Pairs):
         key, value = (None, None) if keyClass and valueClass else (self.map(_pair).take(1) or [(None, None)])[0]
         keys = (keyClass or writables.class_of(key)).removeprefix(writables.PREFIX)
         values = (valueClass or writables.class_of(value)).removeprefix(writables.PREFIX)
-        encode_key, encode_value = writables.encoder(keys, bool(keyClass)), writables.encoder(values, bool(valueClass))
+        encode_key, encode_value = writables.encoder(keys), writables.encoder(values)
         pairs = self.map(_pair).map(lambda pair: (encode_key(pair[0]), encode_value(pair[1])))
         pairs._run(partial(formats.write_sequence, prefix, options, (keys, values)), output=output)
 

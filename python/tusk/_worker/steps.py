@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import os
 import traceback
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, ItemsView, Iterable, Iterator, KeysView, Sequence, ValuesView
 from typing import Any, NamedTuple
 
 
@@ -63,8 +63,12 @@ def partition_step(site: Site, f: Callable, index: int, records: Iterable[Any]) 
         raise RuntimeError("the function raised StopIteration") from error
     if type(result) is list:
         return _List(result)
+    if type(result) is tuple:
+        return _Tuple(result)
     if type(result) is range:
         return _Range(result)
+    if isinstance(result, (KeysView, ValuesView, ItemsView)):
+        return _View(result)
     iterator = iter(result)
     return _passed_on(site, iterator) if iterator is result else result
 
@@ -95,6 +99,30 @@ class _List(_Resumable, list):
 
     def __reduce__(self) -> tuple:
         return list, (), None, self._from_start()
+
+
+class _Tuple(_Resumable, tuple):
+    def _from_start(self) -> Iterator[Any]:
+        return tuple.__iter__(self)
+
+    def __reduce__(self) -> tuple:
+        return tuple, (list(self._from_start()),)
+
+
+class _View(_Resumable, Collection):
+    """Stands for the keys, values or items of a dict."""
+
+    def __init__(self, view: Collection[Any]) -> None:
+        self._view = view
+
+    def _from_start(self) -> Iterator[Any]:
+        return iter(self._view)
+
+    def __len__(self) -> int:
+        return len(self._view)
+
+    def __contains__(self, item: object) -> bool:
+        return item in self._view
 
 
 class _Range(_Resumable, Sequence):

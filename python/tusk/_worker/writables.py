@@ -59,9 +59,9 @@ def class_of(value: Any) -> str:
     raise TypeError(f"a {type(value).__name__} cannot stand in a sequence file: use saveAsPickleFile")
 
 
-def encoder(name: str, chosen: bool) -> Callable[[Any], bytes]:
-    """Where the program has `chosen` a class of fractions, it also takes the whole numbers that a float can hold."""
-    if not chosen or _FIXED.get(name) not in _FRACTIONS:
+def encoder(name: str) -> Callable[[Any], bytes]:
+    """A class of fractions also takes the whole numbers that a float can hold."""
+    if _FIXED.get(name) not in _FRACTIONS:
         return partial(encode, name)
     return lambda value: encode(name, float(value) if _fits(">q", value) and float(value) == int(value) else value)
 
