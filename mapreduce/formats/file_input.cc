@@ -5,6 +5,7 @@
 #include <charconv>
 #include <limits>
 
+#include "common/config/job_keys.h"
 #include "mapreduce/formats/file_systems.h"
 
 namespace tusk::mapreduce {
@@ -183,7 +184,13 @@ FileSplit FileSplit::WithHadoopsLines() const {
 }
 
 int64_t MaxRecordBytes(TaskContext& task) {
-  return std::clamp(task.memory().budget() / 4, kLeastRecordLimit, kMostRecordLimit);
+  // Most of a streaming runner's memory is set aside for its programs, and is no part of the budget.
+  int32_t program_mb = 0;
+  if (const auto text = task.Option(keys::kStreamingChildMemoryMb.name)) {
+    std::from_chars(text->data(), text->data() + text->size(), program_mb);
+  }
+  const int64_t limit = std::max(task.memory().budget() / 4, (int64_t{program_mb} << 20) / 8);
+  return std::clamp(limit, kLeastRecordLimit, kMostRecordLimit);
 }
 
 Status RecordTooLarge(const std::string& what, int64_t max_record_bytes) {

@@ -17,8 +17,6 @@ namespace {
 constexpr int64_t kMemoryMb = 1024;
 constexpr int64_t kTimeoutMillis = 600'000;
 
-constexpr int64_t kShortestLineLimit = 16 << 20;  // bytes, however small the runner is
-
 // A line of stderr: a counter, a status, or words for whoever looks for what went wrong.
 void TakeNote(TaskContext& task, const std::string& reporter_prefix, std::string_view line) {
   const auto report = ParseReporterLine(line, reporter_prefix);
@@ -49,7 +47,7 @@ StatusOr<std::unique_ptr<TaskProgram>> TaskProgram::Start(
       std::chrono::milliseconds(NumberOption(options, stream_option::kTimeout, kTimeoutMillis));
   // The runner holds a line more than once on its way to the shuffle or the output.
   child.max_line_bytes =
-      static_cast<size_t>(std::max(task.memory().budget() / 2, kShortestLineLimit));
+      static_cast<size_t>(std::max(task.memory().budget() / 2, MaxRecordBytes(task)));
   child.non_zero_exit_is_failure = IsTrue(options.Get(stream_option::kExitIsFailure), true);
   child.on_output = std::move(on_output);
   child.on_error = [&task,

@@ -120,6 +120,10 @@ for i in $(seq 220); do : >"many/$i-$long"; done
 files=$(printf '%s,' many/*)
 expect_equal "$(lines $map_only -files "$files" -input /in1 -mapper 'sh -c "ls | grep -c 000"')" 220 "files of a long list"
 
+# A long line passes a small runner, although the programs have most of its memory.
+head -c 40000000 /dev/zero | tr '\0' x | tusk dfs -D dfs.blocksize=64m -put - /long-line
+expect_equal "$(lines -D tusk.runner.memory-mb=1024 -input /long-line -mapper cat -reducer 'wc -c')" 40000002 "a line of 40 MB"
+
 # Records of XML, lines that are keys alone, and fields as `cut` selects them.
 printf '<all><p>a\tb</p> <p>c</p></all>' | tusk dfs -put - /xml
 run -D mapreduce.job.maps=3 -D stream.reduce.output=keyonlytext -inputreader 'StreamXmlRecordReader,begin=<p>,end=</p>' \
