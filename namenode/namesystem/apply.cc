@@ -335,6 +335,7 @@ std::string AnswerOf(const edits::EditOp& op) {
     const edits::ReopenFile& from = op.reopen_file();
     answer.mutable_reopen_file()->set_inode_id(from.inode_id());
     if (from.has_last()) *answer.mutable_reopen_file()->mutable_last() = from.last();
+    *answer.mutable_reopen_file()->mutable_pipeline() = from.pipeline();
   } else {
     return {};
   }

@@ -116,6 +116,21 @@ TEST_F(RestartTest, ARepeatedAppendAfterARestartNamesTheLastBlockAgain) {
   EXPECT_EQ(again.last_block->block, first.last_block->block);
 }
 
+// Otherwise recovery would take the replica that has missed the append for the finished one.
+TEST_F(RestartTest, ARepeatedAppendNamesItsWholePipelineAlthoughADatanodeIsAway) {
+  const ExtendedBlock block = WriteFile("/f", "dn1");
+  ASSERT_OK(ns_->SetReplication(Super(), "/f", 2));
+  AddDatanode("dn2", {{.block = block.block}});
+  ASSERT_OK_AND_ASSIGN(const AppendResult first, ns_->Append(Call(1), "/f", "c2", 0));
+  ASSERT_EQ(first.last_block->locations.size(), 2u);
+  Settle();
+  RestartWithDatanode();
+  ASSERT_OK_AND_ASSIGN(const AppendResult again, ns_->Append(Call(1), "/f", "c2", 0));
+  ASSERT_EQ(again.last_block->locations.size(), 2u);
+  EXPECT_EQ(again.last_block->locations[1].id.uuid, "dn2");
+  EXPECT_EQ(again.last_block->storage_ids[1], "DS-dn2");
+}
+
 TEST_F(RestartTest, ARepeatedAddBlockAfterARestartGetsTheSameBlockWithAPipeline) {
   ASSERT_OK(Create("/f"));
   const auto first = AddBlock("/f");

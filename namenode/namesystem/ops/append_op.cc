@@ -1,9 +1,32 @@
 // append: a closed file is opened for writing at its end. At most once.
+#include <algorithm>
+
 #include "namenode/namesystem/arguments.h"
 #include "namenode/namesystem/namesystem.h"
 #include "proto/tusk/edits.pb.h"
 
 namespace tusk::namenode {
+namespace {
+
+// Adds the DataNodes of the logged pipeline that have died since. Lease recovery believes that each of
+// them got what was appended, so a writer must not go on without one unless it tells us.
+LocatedBlock WithWholePipeline(LocatedBlock located, const proto::edits::EditOp& op,
+                               const DatanodeManager& datanodes) {
+  for (const auto& named : op.reopen_file().pipeline()) {
+    const auto is_named = [&](const DatanodeInfo& node) {
+      return node.id.uuid == named.datanode_uuid();
+    };
+    if (std::ranges::any_of(located.locations, is_named)) continue;
+    std::optional<DatanodeInfo> node = datanodes.Find(named.datanode_uuid());
+    if (!node.has_value()) continue;  // Then recovery waits for all DataNodes.
+    located.locations.push_back(*std::move(node));
+    located.storage_types.push_back(StorageType::kDisk);
+    located.storage_ids.push_back(named.storage_uuid());
+  }
+  return located;
+}
+
+}  // namespace
 
 StatusOr<AppendResult> Namesystem::RetriedAppend(const Caller& caller,
                                                  const RetryCache::Entry& entry,
@@ -21,8 +44,9 @@ StatusOr<AppendResult> Namesystem::RetriedAppend(const Caller& caller,
   if (op.reopen_file().has_last()) {
     const auto& last = op.reopen_file().last();
     const Block block{BlockId(last.id()), GenerationStamp(last.generation_stamp()), last.length()};
+    const int64_t offset = state_.directory.FileLength(*file) - last.length();
     result.last_block =
-        blocks_->Locate(block, state_.directory.FileLength(*file) - last.length(), caller.host);
+        WithWholePipeline(blocks_->Locate(block, offset, caller.host), op, *datanodes_);
   } else if ((flags & kCreateFlagNewBlock) != 0 && !file->blocks.empty()) {
     const Block last = file->blocks.back().ToBlock();
     result.last_block =
@@ -83,8 +107,9 @@ StatusOr<AppendResult> Namesystem::Append(const Caller& caller, const std::strin
   RETURN_IF_ERROR(Log(&op, &caller));
   if (reopen->has_last()) {  // its replicas are the pipeline
     const Block block = file->blocks.back().ToBlock();
+    const int64_t offset = state_.directory.FileLength(*file) - block.num_bytes;
     result.last_block =
-        blocks_->Locate(block, state_.directory.FileLength(*file) - block.num_bytes, caller.host);
+        WithWholePipeline(blocks_->Locate(block, offset, caller.host), op, *datanodes_);
   }
   result.status = state_.directory.StatusOf(*file, "");
   return result;
