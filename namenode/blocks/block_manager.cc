@@ -313,13 +313,15 @@ void BlockManager::CommitLocked(RecordIndex index) {
   const Block block = replicas_[index].block;
   const UnderConstruction& pipeline = *replicas_.PipelineOf(block.id);
   const std::vector<ExpectedReplica> replicas = pipeline.replicas;
+  // A copy that has arrived during an append, or has missed one, gets none of the new bytes.
+  const auto is_outside = [known = pipeline.pipeline_known](const ExpectedReplica& replica) {
+    return known && replica.reported && !replica.in_pipeline;
+  };
   std::vector<PendingCopies::Awaited> awaited;
   for (const ExpectedReplica& replica : replicas) {
     const bool older = replica.reported && replica.generation_stamp < block.generation_stamp;
-    // A copy that has arrived during an append gets none of the new bytes.
-    const bool bystander = pipeline.pipeline_known && replica.reported && !replica.in_pipeline;
-    if (older || bystander || replica.IsFinal(block) || pipeline.IsDropped(replica.node) ||
-        !nodes_[replica.node].connected) {
+    if (older || is_outside(replica) || replica.IsFinal(block) ||
+        pipeline.IsDropped(replica.node) || !nodes_[replica.node].connected) {
       continue;
     }
     awaited.push_back({replica.node, replica.storage});
@@ -334,7 +336,8 @@ void BlockManager::CommitLocked(RecordIndex index) {
     } else if (replica.state == ReplicaState::kFinalized) {
       AddFinalizedLocked(index, replica.storage,
                          {block.id, replica.generation_stamp, replica.num_bytes}, {}, &unneeded);
-    } else if (replica.state == ReplicaState::kRwr && DatanodesMayBeAheadLocked()) {
+    } else if (replica.state == ReplicaState::kRwr &&
+               (DatanodesMayBeAheadLocked() || is_outside(replica))) {
       // The same as if it were reported after this edit.
       const Block reported{block.id, replica.generation_stamp, replica.num_bytes};
       MarkCorruptLocked(index, replica.storage, "not finalized", &reported);

@@ -125,7 +125,10 @@ class ClusterRun final : public SimRun {
   // Those that stay have to lie where no order of an earlier active can reach them.
   void OrdersDeletion(const std::string& uuid, const Block& block, uint64_t epoch) {
     Tell(uuid + " is ordered to delete " + BlockName(block) + " in epoch " + std::to_string(epoch));
-    if (!by_uuid_.at(uuid)->HasEverStored(block.id)) never_arrived_.emplace(uuid, block.id);
+    // The report of a replica takes up to a second.
+    if (!by_uuid_.at(uuid)->HadStoredBy(block.id, world_.now() - seconds(1))) {
+      never_arrived_.emplace(uuid, block.id);
+    }
     if (!living_.contains(block.id) || epoch <= 1) return;
     const bool one_is_safe = std::ranges::any_of(datanodes_, [&](const auto& other) {
       return other->uuid() != uuid && other->epoch() >= epoch &&

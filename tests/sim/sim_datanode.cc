@@ -206,7 +206,7 @@ void SimDatanode::SendChunks(Session* session, std::vector<BlockReportChunk> chu
 bool SimDatanode::Store(const Block& block) {
   if (!up_ || open_.contains(block.id)) return false;
   if (replicas_.emplace(block.id, block).first->second != block) return false;
-  ever_stored_.insert(block.id);
+  first_stored_.emplace(block.id, world_->now());
   LOG_INFO("{} stores {}", uuid_, BlockName(block));
   events_->OnReceived(block, storage_);
   return true;
@@ -229,7 +229,7 @@ bool SimDatanode::Open(const Block& block, GenerationStamp new_stamp) {
   const Block opened{block.id, new_stamp, block.num_bytes};
   open_[block.id] = {
       .block = opened, .synced_bytes = block.num_bytes, .acked_bytes = block.num_bytes};
-  ever_stored_.insert(block.id);
+  first_stored_.emplace(block.id, world_->now());
   LOG_INFO("{} opens {}", uuid_, BlockName(opened));
   events_->OnReceiving(opened, storage_);
   return true;

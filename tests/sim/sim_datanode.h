@@ -39,7 +39,10 @@ class SimDatanode final : public InterDatanodeProtocol {
   bool up() const { return up_; }
   // The finalized ones on its disk, whether it runs or not.
   const std::map<BlockId, Block>& replicas() const { return replicas_; }
-  bool HasEverStored(BlockId block) const { return ever_stored_.contains(block); }
+  bool HadStoredBy(BlockId block, TimePoint when) const {
+    const auto first = first_stored_.find(block);
+    return first != first_stored_.end() && first->second <= when;
+  }
 
   // The replica, finalized or not, with the length that would survive a loss of power.
   std::optional<Block> Durable(BlockId block) const;
@@ -123,7 +126,7 @@ class SimDatanode final : public InterDatanodeProtocol {
   uint64_t epoch_ = 0;
 
   std::map<BlockId, int64_t> recovery_ids_;  // of replicas under recovery
-  std::set<BlockId> ever_stored_;
+  std::map<BlockId, TimePoint> first_stored_;
   uint64_t marked_epoch_ = 0;
   TimePoint slow_until_;
   bool up_ = false;
