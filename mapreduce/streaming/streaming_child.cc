@@ -182,7 +182,8 @@ Status StreamingChild::WriteSome() {
   }
   if (n < 0) return ErrnoError("write to " + options_.argv[0], errno);
   written_ += static_cast<size_t>(n);
-  if (written_ == pending_.size() || written_ > kPendingBytes) {
+  // No more bytes are moved than have been written, or a long line would cost the square of its length.
+  if (written_ == pending_.size() || written_ > std::max(kPendingBytes, pending_.size() / 2)) {
     pending_.erase(0, written_);
     written_ = 0;
   }

@@ -17,6 +17,8 @@ namespace {
 
 // Linux refuses to start a program with a variable of 128 KB. What is longer is left out.
 constexpr size_t kMostBytes = 100 << 10;
+// No file system has this scheme, so a write fails, and its error shows the reason.
+constexpr const char* kNoOutputFolder = "mappers-write-files-only-without-reducers://none";
 
 // "attempt_<application's digits>_m_000003_0" and the like, as Hadoop names them.
 std::string TaskName(const TaskContext& task, bool is_map, bool with_attempt) {
@@ -64,10 +66,10 @@ void AddTask(TaskContext& task, bool is_map, const FileSplit* split, const std::
     settings->Set("mapreduce.map.input.start", std::to_string(split->offset));
     settings->Set("mapreduce.map.input.length", std::to_string(split->length));
   }
-  // Maps before a shuffle have none.
-  if (const auto output = task.OutputDirectory(); output.ok()) {
-    settings->Set("mapreduce.task.output.dir", task.file_system().uri() + *output);
-  }
+  // Maps before a shuffle have none. Were the variable empty, "$dir/name" would be a file in the root.
+  const auto output = task.OutputDirectory();
+  settings->Set("mapreduce.task.output.dir",
+                output.ok() ? task.file_system().uri() + *output : kNoOutputFolder);
 }
 
 // The value with each $NAME in it replaced. Any other '$' stays.

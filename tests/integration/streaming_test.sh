@@ -120,6 +120,11 @@ for i in $(seq 220); do : >"many/$i-$long"; done
 files=$(printf '%s,' many/*)
 expect_equal "$(lines $map_only -files "$files" -input /in1 -mapper 'sh -c "ls | grep -c 000"')" 220 "files of a long list"
 
+# A mapper before a reducer has no folder for side files, and is told so instead of writing to the root.
+printf '#!/bin/sh\nhdfs dfs -put - "$mapreduce_task_output_dir/side"\n' >side.sh
+expect_failure mapred streaming -D mapreduce.map.maxattempts=1 -files side.sh -input /in1 -output /none -mapper side.sh -reducer cat
+expect_contains "$failure" "mappers-write-files-only-without-reducers"
+
 # A long line passes a small runner, although the programs have most of its memory.
 head -c 40000000 /dev/zero | tr '\0' x | tusk dfs -D dfs.blocksize=64m -put - /long-line
 expect_equal "$(lines -D tusk.runner.memory-mb=1024 -input /long-line -mapper cat -reducer 'wc -c')" 40000002 "a line of 40 MB"
