@@ -2,7 +2,9 @@
 
 #include <cstdio>
 #include <memory>
+#include <set>
 
+#include "common/config/journal_keys.h"
 #include "common/io/env.h"
 #include "namenode/journal/server/journalnode_server.h"
 #include "namenode/link/remote_namenode.h"
@@ -21,10 +23,21 @@ StatusOr<JournalnodeOptions> OptionsWithQuorum(const Configuration& conf) {
   return InvalidArgumentError("dfs.namenode.shared.edits.dir has to name the JournalNodes");
 }
 
+bool ShareAHost(const std::vector<std::string>& addresses) {
+  std::set<std::string> hosts;
+  for (const std::string& address : addresses) hosts.insert(address.substr(0, address.rfind(':')));
+  return hosts.size() < addresses.size();
+}
+
 }  // namespace
 
 Status ReplaceJournal(const Configuration& conf) {
   ASSIGN_OR_RETURN(const JournalnodeOptions options, OptionsWithQuorum(conf));
+  if (ShareAHost(options.quorum->journal_nodes) && !conf.IsSet(keys::kJournalNodeEditsDir.name)) {
+    return InvalidArgumentError(
+        "several JournalNodes run on one machine, so say which one is meant: add -D "
+        "dfs.journalnode.edits.dir=FOLDER (journal1, journal2 or journal3 of a `tusk cluster`)");
+  }
   ASSIGN_OR_RETURN(const ClusterSecret secret, ClusterSecret::Load(options.cluster_secret_file));
   Env* const env = Env::Posix();
   RETURN_IF_ERROR(env->MakeDirs(options.edits_dir));

@@ -212,7 +212,11 @@ class Starter {
         const TimePoint deadline = Clock::Real()->Now() + kReadyTimeout;
         RETURN_IF_ERROR(WaitFor(deadline, [&] { return probe_.CheckJournals(); }));
       }
-      RETURN_IF_ERROR(PrepareNameNode(options_, daemon.spec()));
+      if (Status prepared = PrepareNameNode(options_, daemon.spec()); !prepared.ok()) {
+        // The NameNode that was to be copied may have ended, and then it has the reason.
+        for (const auto& other : starting_) RETURN_IF_ERROR(other->CheckStarted());
+        return prepared;
+      }
     }
     return daemon.Start();
   }
@@ -229,6 +233,7 @@ class Starter {
     const TimePoint deadline = Clock::Real()->Now() + kReadyTimeout;
     const auto datanodes = StartedAddresses("datanode");
     const auto nodemanagers = StartedAddresses("nodemanager");
+    if (options_.ha) RETURN_IF_ERROR(WaitFor(deadline, [&] { return probe_.CheckJournals(); }));
     RETURN_IF_ERROR(
         WaitFor(deadline, [&] { return probe_.CheckDataNodes(datanodes, started_ms_); }));
     RETURN_IF_ERROR(WaitFor(deadline, [&] { return probe_.CheckWrite(); }));
