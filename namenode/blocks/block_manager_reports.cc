@@ -55,7 +55,10 @@ RegistrationAccepted BlockManager::Register(const DatanodeRegistration& registra
       held_.DropNode(registered.node);   // what is to stay
     }
     if (anew) {
-      work_.deletions().Clear(registered.node);  // and what is to go
+      work_.deletions().Clear(registered.node);  // and what is to go, now or when it is closed
+      for (auto& [block, pipeline] : replicas_.pipelines()) {
+        std::erase(pipeline.dropped, registered.node);
+      }
     } else {
       work_.deletions().Requeue(registered.node);  // The old connection may have lost them.
     }
@@ -367,6 +370,10 @@ void BlockManager::ApplyReplicaLocked(StorageIndex storage, const Block& block, 
     } else if (state == ReplicaState::kRwr) {
       MarkCorruptLocked(index, storage, "not finalized", &block);
     }  // an rbw of the right generation stamp is about to be finalized
+  } else if (state == ReplicaState::kRwr && DatanodesMayBeAheadLocked() &&
+             block.generation_stamp == record.block.generation_stamp) {
+    // It may belong to an append whose edit is still to come, and the mark keeps it known until then.
+    MarkCorruptLocked(index, storage, "not finalized", &block);
   }
 }
 

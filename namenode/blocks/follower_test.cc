@@ -194,6 +194,19 @@ TEST_F(FollowerTest, AnAppendThatKeepsTheStampMayBeReportedFirst) {
   EXPECT_EQ(Live(longer), 2);
 }
 
+TEST_F(FollowerTest, AnOpenReplicaOfACommittedBlockIsRememberedForTheAppendThatFollows) {
+  const Block block = BlockOf(1);
+  blocks_.Apply({BlockAdded{block, InodeId(1), 2, Pipeline({1, 2})},
+                 IdsGivenOut{block.id, block.generation_stamp}, BlockCommitted{block}});
+  ReportAll(2, {{block, ReplicaState::kRwr}});
+  blocks_.Apply({BlockCompleted{block}});
+  Reopen(block.id);
+  Give(1, 1002);
+  SetPipeline(BlockOf(1, 1002), {1});
+  blocks_.Apply({BlockCompleted{BlockOf(1, 1002)}});
+  EXPECT_EQ(blocks_.Stats().pending_deletion_blocks, 1);
+}
+
 TEST_F(FollowerTest, WhatALaterFullReportDoesNotListIsNotWaitedFor) {
   const Block lost = BlockOf(1, 1001), kept = BlockOf(2, 1002), touched = BlockOf(3, 1003);
   const uint64_t snapshot = events_[1] + 2;
