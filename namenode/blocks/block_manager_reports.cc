@@ -511,7 +511,7 @@ void BlockManager::EndReportLocked(NodeIndex node, const std::vector<std::string
     const bool gone = there.count(replicas_.StorageAt(storage).uuid) == 0;
     for (const RecordIndex index : replicas_.BlocksOn(storage)) {
       const BlockId block = replicas_[index].block.id;
-      if ((!gone && reports.Listed(index, block)) || reports.Touched(block)) continue;
+      if (!gone && (reports.Listed(index, block) || reports.Touched(block))) continue;
       RemoveReplicaLocked(index, storage);
     }
   }

@@ -221,6 +221,15 @@ TEST_F(BlockManagerTest, ACopyThatArrivesDuringAnAppendIsKnownToBeOutOfDateAtIts
   EXPECT_EQ(blocks_.View(first.id)->corrupt, 1);
 }
 
+TEST_F(BlockManagerTest, AReplicaOnADiskThatIsGoneGoesWhateverOtherDisksSayDuringTheReport) {
+  const Block block = Complete(1, {1}, 2);
+  const uint64_t snapshot = Event(2, ReplicaEventType::kReceived, block, "", "DS-gone");
+  ASSERT_EQ(blocks_.View(block.id)->live, 2);
+  Deleted(2, block);
+  ReportAll(2, {}, snapshot);
+  EXPECT_EQ(blocks_.View(block.id)->live, 1);
+}
+
 TEST_F(BlockManagerTest, OfAPipelineCountOnlyKnownNodesEachOnce) {
   Open(1, {1, 2}, 2);
   blocks_.Apply({PipelineChanged{BlockOf(1, 1002, 0),
