@@ -15,7 +15,6 @@
 #include "common/testing/status_matchers.h"
 #include "common/testing/temp_dir.h"
 #include "namenode/edits/storage_dir.h"
-#include "proto/hadoop/client_namenode_namespace.pb.h"
 
 namespace tusk::namenode {
 namespace {
@@ -71,24 +70,21 @@ TEST_F(NamenodeServerTest, TheFirstCopyOfACallDoesNotRunAfterItsRepetition) {
   Format();
   ASSERT_OK_AND_ASSIGN(const auto server, Start());
   RpcClient client;
-  const auto send = [&](std::string_view method, const auto& request, int32_t id, int32_t count) {
+  const auto send = [&](std::string_view method, const std::string& request, int32_t id,
+                        int32_t count) {
     const auto answer = std::make_shared<std::promise<Status>>();
     client.Start({"127.0.0.1", server->rpc_port()}, {.user = ProcessUserName().value()},
                  {.protocol = "org.apache.hadoop.hdfs.protocol.ClientProtocol",
                   .method = method,
-                  .body = std::make_shared<const std::string>(request.SerializeAsString()),
+                  .body = std::make_shared<const std::string>(request),
                   .call_id = id,
                   .retry_count = count},
                  [answer](const StatusOr<std::string>& body) { answer->set_value(body.status()); });
     return answer->get_future().get();
   };
-  proto::hdfs::DeleteRequestProto remove;
-  remove.set_src("/out");
-  remove.set_recursive(true);
-  proto::hdfs::MkdirsRequestProto make;
-  make.set_src("/out");
-  make.mutable_masked()->set_perm(0755);
-  make.set_createparent(true);
+  // The requests as protobuf: {src: "/out", recursive: true}, and the same with the mode 0755.
+  const std::string remove = "\x0a\x04/out\x10\x01";
+  const std::string make = "\x0a\x04/out\x12\x03\x08\xed\x03\x18\x01";
 
   ASSERT_OK(send("delete", remove, 1, 1));  // It finds nothing, and so logs nothing.
   ASSERT_OK(send("mkdirs", make, 2, 0));
