@@ -109,34 +109,29 @@ class _Tuple(_Resumable, tuple):
         return tuple, (list(self._from_start()),)
 
 
-class _View(_Resumable, Collection):
+class _Wrapped(_Resumable):
+    """Stands for a collection whose type cannot be derived from."""
+
+    def __init__(self, items: Any) -> None:
+        self._items = items
+
+    def _from_start(self) -> Iterator[Any]:
+        return iter(self._items)
+
+    def __len__(self) -> int:
+        return len(self._items)
+
+
+class _View(_Wrapped, Collection):
     """Stands for the keys, values or items of a dict."""
 
-    def __init__(self, view: Collection[Any]) -> None:
-        self._view = view
-
-    def _from_start(self) -> Iterator[Any]:
-        return iter(self._view)
-
-    def __len__(self) -> int:
-        return len(self._view)
-
     def __contains__(self, item: object) -> bool:
-        return item in self._view
+        return item in self._items
 
 
-class _Range(_Resumable, Sequence):
-    def __init__(self, numbers: range) -> None:
-        self._numbers = numbers
-
-    def _from_start(self) -> Iterator[Any]:
-        return iter(self._numbers)
-
-    def __len__(self) -> int:
-        return len(self._numbers)
-
+class _Range(_Wrapped, Sequence):
     def __getitem__(self, index: Any) -> Any:
-        return self._numbers[index]
+        return self._items[index]
 
     def __reduce__(self) -> Any:
-        return self._numbers.__reduce__()
+        return self._items.__reduce__()
