@@ -66,9 +66,9 @@ class SimNamenode final : public namenode::DatanodeCommander, public namenode::L
   namenode::Standing standing() const;
   // Every path, with its blocks.
   std::string Dump();
-  // Whether this process has been active and is not any more.
   // Counts its processes. A connection ends with the process that it was made to.
   int life() const { return lives_; }
+  // Whether this process has been active and is not any more.
   bool has_stepped_down() const { return epoch_ != 0 && !MayAnswer(); }
   namenode::Namesystem* namesystem();
   const namenode::BlockManager& blocks() const;
