@@ -118,6 +118,10 @@ Html HtmlParagraph(const Html& text) {
   return Markup("<p>{}</p>\n", {text});
 }
 
+Html HtmlDetails(const Html& summary, const Html& body) {
+  return Markup("<details><summary>{}</summary>\n{}</details>\n", {summary, body});
+}
+
 Html HtmlRow(const std::vector<Html>& cells) {
   return RowOf("<td>{}</td>", cells);
 }

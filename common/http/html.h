@@ -46,6 +46,8 @@ Html Markup(const char* pattern, std::initializer_list<Html> parts = {});
 Html HtmlLink(const std::string& url, const Html& label);
 Html HtmlHeading(const Html& text);
 Html HtmlParagraph(const Html& text);
+// A part of the page that stays folded until the reader clicks on `summary`.
+Html HtmlDetails(const Html& summary, const Html& body);
 Html HtmlRow(const std::vector<Html>& cells);
 // `rows` are made by HtmlRow. `header` may be empty.
 Html HtmlTable(const std::vector<Html>& header, const Html& rows);

@@ -1,4 +1,4 @@
-tusk_library(mapreduce_report SRCS quantity.cc svg_chart.cc report_html.cc DEPS common_html)
+tusk_library(mapreduce_report SRCS svg_chart.cc report_html.cc DEPS common_html)
 tusk_test(mapreduce_report_test SRCS report_html_test.cc DEPS mapreduce_report GTest::gmock LABELS unit)
 
 tusk_library(mapreduce_job_page SRCS job_charts.cc job_findings.cc job_page.cc job_view.cc

@@ -3,7 +3,7 @@
 #include <map>
 #include <set>
 
-#include "mapreduce/history/quantity.h"
+#include "common/base/quantity.h"
 
 namespace tusk::mapreduce {
 namespace {

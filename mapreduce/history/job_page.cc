@@ -1,8 +1,8 @@
 #include "mapreduce/history/job_page.h"
 
+#include "common/base/quantity.h"
 #include "mapreduce/history/job_charts.h"
 #include "mapreduce/history/job_findings.h"
-#include "mapreduce/history/quantity.h"
 
 namespace tusk::mapreduce {
 namespace {

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "mapreduce/history/quantity.h"
+#include "common/base/quantity.h"
 #include "mapreduce/history/svg_chart.h"
 
 namespace tusk::mapreduce {

@@ -4,8 +4,8 @@
 #include <cmath>
 #include <cstdio>
 
+#include "common/base/quantity.h"
 #include "common/http/html.h"
-#include "mapreduce/history/quantity.h"
 
 namespace tusk::mapreduce {
 namespace {

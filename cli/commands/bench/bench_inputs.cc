@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "cli/commands/bench/zipf_text.h"
-#include "mapreduce/history/quantity.h"
+#include "common/base/quantity.h"
 
 namespace tusk::cli {
 namespace {
@@ -22,7 +22,7 @@ StatusOr<BenchInput> BenchInputs::Described(const std::string& path, const std::
   ASSIGN_OR_RETURN(const ContentSummary summary, file_system_->GetContentSummary(path));
   BenchInput input;
   input.path = path;
-  input.description = mapreduce::BytesText(summary.length) + " of " + what + ", " + path;
+  input.description = BytesText(summary.length) + " of " + what + ", " + path;
   return input;
 }
 

@@ -5,7 +5,7 @@
 #include <cmath>
 #include <vector>
 
-#include "mapreduce/history/quantity.h"
+#include "common/base/quantity.h"
 
 namespace tusk::cli {
 namespace {
@@ -101,8 +101,8 @@ StatusOr<Verdict> CompareFiles(FileSystem& fs, const std::string& a, const std::
     }
     bytes += files_a[i].length;
   }
-  return Verdict{true, std::to_string(files_a.size()) + " output files, " +
-                           mapreduce::BytesText(bytes) + ", are equal byte for byte"};
+  return Verdict{true, std::to_string(files_a.size()) + " output files, " + BytesText(bytes) +
+                           ", are equal byte for byte"};
 }
 
 Verdict CompareNumberTexts(std::string_view a, std::string_view b) {

@@ -2,16 +2,10 @@
 
 #include <cmath>
 
-#include "mapreduce/history/quantity.h"
+#include "common/base/quantity.h"
 
 namespace tusk::cli {
 namespace {
-
-using mapreduce::BytesText;
-using mapreduce::CountText;
-using mapreduce::PercentText;
-using mapreduce::SecondsText;
-using mapreduce::TimesText;
 
 constexpr double kSame = 1.1;      // ratios below are "about the same"
 constexpr double kByChance = 1.3;  // one run each on a shared machine says nothing below

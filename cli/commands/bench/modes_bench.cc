@@ -4,7 +4,7 @@
 
 #include "cli/commands/bench/mode_reasons.h"
 #include "common/base/clock.h"
-#include "mapreduce/history/quantity.h"
+#include "common/base/quantity.h"
 
 namespace tusk::cli {
 namespace {
@@ -106,8 +106,8 @@ Status ModesBench::Validate(const Plan& plan, const std::string& sorted,
     comparison->agreement = "the sorted output does not hold the input's " +
                             std::to_string(plan.input.records) + " records: " + text;
   } else if (comparison->agree) {
-    comparison->agreement += "; teravalidate found all " +
-                             mapreduce::CountText(plan.input.records) + " records in order";
+    comparison->agreement +=
+        "; teravalidate found all " + CountText(plan.input.records) + " records in order";
   }
   return Status::Ok();
 }
@@ -131,7 +131,7 @@ StatusOr<ModesComparison> ModesBench::RunPlan(const Plan& plan) {
                              {"mapreduce.job.reduces", std::to_string(runner_->cluster().nodes)}});
       };
       ASSIGN_OR_RETURN(ModeFigures ran, disks_->Measure(job));
-      say_(ran.Way() + ": " + mapreduce::SecondsText(ran.wall_seconds));
+      say_(ran.Way() + ": " + SecondsText(ran.wall_seconds));
       figures[w].push_back(std::move(ran));
       if (reference.empty()) {
         reference = output;

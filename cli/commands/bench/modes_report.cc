@@ -5,13 +5,10 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/commands/dfs/format.h"
-#include "mapreduce/history/quantity.h"
+#include "common/base/quantity.h"
 
 namespace tusk::cli {
 namespace {
-
-using mapreduce::BytesText;
-using mapreduce::SecondsText;
 
 std::string OrDash(bool there, std::string text) {
   return there ? std::move(text) : "-";
@@ -19,8 +16,8 @@ std::string OrDash(bool there, std::string text) {
 
 std::string Locality(const ModeFigures& way) {
   if (way.input_tasks == 0) return "-";
-  return mapreduce::PercentText(static_cast<double>(way.descriptor_tasks) /
-                                static_cast<double>(way.input_tasks));
+  return PercentText(static_cast<double>(way.descriptor_tasks) /
+                     static_cast<double>(way.input_tasks));
 }
 
 nlohmann::json Json(const ModeFigures::SlowDisks& disks) {

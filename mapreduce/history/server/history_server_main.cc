@@ -4,6 +4,7 @@
 
 #include "common/base/exit.h"
 #include "common/base/log.h"
+#include "common/base/quantity.h"
 #include "common/concurrent/timer.h"
 #include "common/config/engine_keys.h"
 #include "common/daemon/daemon.h"
@@ -11,7 +12,6 @@
 #include "common/net/own_host.h"
 #include "mapreduce/history/job_page.h"
 #include "mapreduce/history/job_view.h"
-#include "mapreduce/history/quantity.h"
 #include "mapreduce/history/server/job_history.h"
 
 namespace tusk::mapreduce {

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-namespace tusk::mapreduce {
+namespace tusk {
 
 // Three digits: "0.045 s", "1.23 s", "12.3 s", "123 s".
 std::string SecondsText(double seconds);
@@ -12,9 +12,11 @@ std::string SecondsText(double seconds);
 std::string BytesText(int64_t bytes);
 // "950", "12.3 thousand", "6.60 million".
 std::string CountText(int64_t count);
+// Every digit, in groups of three: "950", "-6,600,123".
+std::string GroupedText(int64_t count);
 // "1.8 times", "23 times".
 std::string TimesText(double ratio);
 // "0 %", "7 %", "100 %".
 std::string PercentText(double fraction);
 
-}  // namespace tusk::mapreduce
+}  // namespace tusk

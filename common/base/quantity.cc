@@ -1,9 +1,9 @@
-#include "mapreduce/history/quantity.h"
+#include "common/base/quantity.h"
 
 #include <cmath>
 #include <cstdio>
 
-namespace tusk::mapreduce {
+namespace tusk {
 namespace {
 
 std::string Print(const char* format, double value) {
@@ -41,6 +41,13 @@ std::string CountText(int64_t count) {
   return ThreeDigits(static_cast<double>(count) / 1e6) + " million";
 }
 
+std::string GroupedText(int64_t count) {
+  std::string text = std::to_string(count);
+  const size_t sign = count < 0 ? 1 : 0;
+  for (size_t at = text.size(); at > sign + 3; at -= 3) text.insert(at - 3, ",");
+  return text;
+}
+
 std::string TimesText(double ratio) {
   return Print(ratio < 9.95 ? "%.1f times" : "%.0f times", ratio);
 }
@@ -49,4 +56,4 @@ std::string PercentText(double fraction) {
   return Print("%.0f %%", fraction * 100);
 }
 
-}  // namespace tusk::mapreduce
+}  // namespace tusk

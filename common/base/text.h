@@ -1,0 +1,65 @@
+// Numbers read from text, and text cut, trimmed and compared. Nothing here depends on the locale:
+// upper and lower case are those of ASCII, and other bytes stay as they are.
+#pragma once
+
+#include <charconv>
+#include <concepts>
+#include <limits>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <vector>
+
+namespace tusk {
+
+// Returns the number that all of `text` spells. Returns nothing if the text is empty, holds
+// anything else (a blank or a "+" too), or if the number does not fit into T.
+template <std::integral T>
+std::optional<T> ParseNumber(std::string_view text, int base = 10) {
+  T value = 0;
+  const char* const end = text.data() + text.size();
+  const auto [rest, error] = std::from_chars(text.data(), end, value, base);
+  if (error != std::errc() || rest != end) return std::nullopt;
+  return value;
+}
+
+// The same for a fraction, such as "0.5" or "1e-3". "inf" and "nan" count as numbers.
+template <std::floating_point T>
+std::optional<T> ParseNumber(std::string_view text) {
+  T value = 0;
+  const char* const end = text.data() + text.size();
+  const auto [rest, error] = std::from_chars(text.data(), end, value);
+  if (error != std::errc() || rest != end) return std::nullopt;
+  return value;
+}
+
+// As ParseNumber, but also returns nothing for a number below `least` or above `most`.
+template <typename T>
+std::optional<T> ParseNumberWithin(std::string_view text, std::type_identity_t<T> least,
+                                   std::type_identity_t<T> most = std::numeric_limits<T>::max()) {
+  const std::optional<T> value = ParseNumber<T>(text);
+  if (value.has_value() && *value >= least && *value <= most) return value;
+  return std::nullopt;
+}
+
+// Returns `text` without the blanks, tabs and line ends at its two ends.
+std::string_view Trim(std::string_view text);
+
+std::string ToLower(std::string_view text);
+std::string ToUpper(std::string_view text);
+bool EqualsIgnoringCase(std::string_view a, std::string_view b);
+
+// Returns the parts between the separators, empty ones too: "a,,b" has three, and "" has one.
+// The parts point into `text`.
+std::vector<std::string_view> Split(std::string_view text, char separator);
+// Returns copies of the parts that are not empty: "a,,b" has two, and "" has none.
+std::vector<std::string> SplitNonEmpty(std::string_view text, char separator);
+// Returns `parts` with `separator` between each two of them.
+std::string JoinWith(const std::vector<std::string>& parts, std::string_view separator);
+
+// Returns `text` with `replacement` in the place of each `pattern`, which must not be empty.
+std::string ReplaceAll(std::string_view text, std::string_view pattern,
+                       std::string_view replacement);
+
+}  // namespace tusk
