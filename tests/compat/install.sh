@@ -19,18 +19,24 @@ if [ ${#missing[@]} -gt 0 ]; then
   DEBIAN_FRONTEND=noninteractive $sudo apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
 fi
 
-fetch_jars() {  # WHAT POM FOLDER: the jars a POM asks for, and all they need
-  local folder=$cache/$3
+fetch_jars() {  # WHAT POM FOLDER [ARTIFACT...]: the jars a POM asks for with all they need, and single jars
+  local folder=$cache/$3 artifact
   if cmp -s "$2" "$folder/complete"; then return; fi
   echo "fetching $1"
   rm -rf "$folder"
   mvn -q -B -f "$2" org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies \
     -DincludeScope=runtime -DoutputDirectory="$folder"
+  # This version of the plugin takes a jar without reading its POM and that POM's parents.
+  for artifact in "${@:4}"; do
+    mvn -q -B org.apache.maven.plugins:maven-dependency-plugin:2.8:copy -Dartifact="$artifact" -DoutputDirectory="$folder"
+  done
   cp "$2" "$folder/complete"
 }
 fetch_jars "Hadoop's Java client" "$here/pom.xml" hadoop
 fetch_jars "Hadoop's NameNode and DataNode" "$here/server/pom.xml" server
-fetch_jars "Hadoop's MapReduce, its examples and tools" "$here/mapreduce/pom.xml" mapreduce
+# No release of Hadoop can be fetched whole: 3.4.3 lacks these two jars, and 3.4.2 its parent POM.
+fetch_jars "Hadoop's MapReduce, its examples and tools" "$here/mapreduce/pom.xml" mapreduce \
+  org.apache.hadoop:hadoop-{mapreduce-examples,streaming}:3.4.2
 if ! cmp -s "$here/requirements.txt" "$cache/venv/requirements.txt"; then
   echo "fetching hdfs-native and PySpark"
   [ -x "$cache/venv/bin/python" ] || python3 -m venv "$cache/venv"
