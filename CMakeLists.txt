@@ -3,6 +3,7 @@ project(tusk VERSION 0.1.0 LANGUAGES CXX C)
 
 option(TUSK_TESTS "Build unit and integration tests" ON)
 option(TUSK_BENCH "Build the benchmarks below bench/" OFF)
+option(TUSK_UNITY "Compile each library as one file: quicker from scratch, slower after a small change" ON)
 option(TUSK_WERROR "Take the compiler's warnings for errors" ON)
 option(TUSK_ANALYZE "Build with clang's -Wthread-safety" OFF)
 option(TUSK_FUZZ "Have the target `fuzzers`: needs clang and its libFuzzer" OFF)
@@ -11,6 +12,7 @@ set(TUSK_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, for instance addr
 include(cmake/TuskCompiler.cmake)
 include(cmake/TuskPackages.cmake)
 include(cmake/TuskPrecompiled.cmake)
+include(cmake/TuskUnity.cmake)
 include(cmake/TuskTargets.cmake)
 
 if(TUSK_TESTS)
@@ -19,7 +21,7 @@ endif()
 
 # Lower layers first; who may include whom stands in scripts/layers.txt.
 tusk_folders(
-  proto common namenode datanode client yarnlite mapreduce python include libs cli webui examples bench tests)
+  proto common namenode datanode client yarnlite mapreduce python cli examples bench tests)
 
 # find_package(Tusk 0.1) takes whatever later release of the same major version there is.
 include(CMakePackageConfigHelpers)

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdio>
+#include <cstdlib>
 
 namespace tusk::cli {
 namespace {
@@ -63,6 +65,16 @@ Status TakeGenericOptions(std::vector<std::string>* args, Configuration* conf) {
 
 const char* GenericOptionsText() {
   return kGenericOptions;
+}
+
+int Fail(std::string_view program, const Status& status) {
+  std::fprintf(stderr, "%s: %s\n", std::string(program).c_str(), status.message().c_str());
+  return kExitError;
+}
+
+std::string Variable(const char* name) {
+  const char* const value = std::getenv(name);
+  return value == nullptr ? "" : value;
 }
 
 std::string ProgramDir() {

@@ -65,6 +65,12 @@ Status TakeGenericOptions(std::vector<std::string>* args, Configuration* conf);
 // What Hadoop's tools print of these options below their own usage; begins with an empty line.
 const char* GenericOptionsText();
 
+// Writes "PROGRAM: what failed" to stderr, and returns kExitError.
+int Fail(std::string_view program, const Status& status);
+
+// Returns the environment variable `name`, or "" if it is not set.
+std::string Variable(const char* name);
+
 // The folder of the running program, where the daemons stand too.
 std::string ProgramDir();
 

@@ -1,8 +1,8 @@
 #include "client/client_options.h"
 
-#include <charconv>
 #include <utility>
 
+#include "common/base/text.h"
 #include "common/config/configuration.h"
 #include "common/config/core_keys.h"
 #include "common/config/hdfs_keys.h"
@@ -18,10 +18,8 @@ constexpr int kDefaultNameNodePort = 8020;
 
 // "022", or symbolic as "u=rwx,g=rx,o=": what is named there is kept, the rest masked.
 StatusOr<uint16_t> ParseUmask(const std::string& text) {
-  unsigned value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value, 8);
-  if (error == std::errc() && end == text.data() + text.size() && value <= 01777) {
-    return static_cast<uint16_t>(value & 0777);
+  if (const auto value = ParseNumber<unsigned>(text, 8); value.has_value() && *value <= 01777) {
+    return static_cast<uint16_t>(*value & 0777);
   }
   StatusOr<FsPermission> kept = ApplyChmod(text, FsPermission{0777}, /*is_directory=*/false);
   if (!kept.ok()) {

@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "client/fake_datanodes.h"
-#include "client/fake_namenode.h"
+#include "client/testing/fake_datanodes.h"
+#include "client/testing/fake_namenode.h"
 #include "common/testing/eventually.h"
 #include "common/testing/status_matchers.h"
 

@@ -18,7 +18,6 @@ namespace {
 using client::ExpandBraces;
 using client::GlobPattern;
 using client::HasGlob;
-using client::JoinPath;
 using client::Unquote;
 
 std::vector<std::string> Components(std::string_view path) {

@@ -43,7 +43,7 @@ Status PosixError(const std::string& path, int error_number) {
   }
 }
 
-Status NoSuchFile(const std::string& path) {
+Status NoSuchLocalFile(const std::string& path) {
   return NotFoundError("File " + path + " does not exist", Reason::kFileNotFound);
 }
 
@@ -245,7 +245,7 @@ class LocalFileSystem final : public FileSystem {
 
   StatusOr<FileStatus> GetStatus(const std::string& path) override {
     ASSIGN_OR_RETURN(auto found, FindStatus(path));
-    if (!found) return NoSuchFile(path);
+    if (!found) return NoSuchLocalFile(path);
     return std::move(*found);
   }
 

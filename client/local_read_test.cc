@@ -3,17 +3,17 @@
 #include <gtest/gtest.h>
 
 #include "client/dfs_client.h"
-#include "client/fake_datanodes.h"
-#include "client/fake_descriptors.h"
-#include "client/fake_namenode.h"
+#include "client/testing/fake_datanodes.h"
+#include "client/testing/fake_descriptors.h"
+#include "client/testing/fake_namenode.h"
 #include "common/testing/status_matchers.h"
 #include "common/testing/temp_dir.h"
 
 namespace tusk::client {
 namespace {
 
-constexpr int64_t kBlockSize = 8192;
-constexpr int64_t kBytes = 2 * kBlockSize + 777;
+constexpr int64_t kLocalBlockSize = 8192;
+constexpr int64_t kBytes = 2 * kLocalBlockSize + 777;
 
 class LocalReadTest : public ::testing::Test {
  protected:
@@ -27,7 +27,7 @@ class LocalReadTest : public ::testing::Test {
     context_->options.uri = "hdfs://nn:8020";
     context_->options.user = "alice";
     context_->options.replication = nodes;
-    context_->options.block_size = kBlockSize;
+    context_->options.block_size = kLocalBlockSize;
     context_->options.block_acquire_delay = std::chrono::milliseconds(1);
     context_->options.local_address = bound_address;
     context_->options.domain_socket_path = dir_.File("dn__HOST.sock");
@@ -152,10 +152,10 @@ TEST_F(LocalReadTest, ADatanodeThatDiesAfterItHasPassedDescriptorsIsReadOn) {
   ASSERT_OK(file_->Read(piece, sizeof(piece)));
   sockets_[0]->Stop();
   datanodes_->Refuse(Address(1));
-  std::string rest(static_cast<size_t>(kBlockSize), '\0');
+  std::string rest(static_cast<size_t>(kLocalBlockSize), '\0');
   ASSERT_OK_AND_ASSIGN(const size_t got, file_->PRead(0, rest.data(), rest.size()));
   EXPECT_TRUE(rest.substr(0, got) == bytes_.substr(0, rest.size()));
-  EXPECT_THAT(file_->PRead(kBlockSize, rest.data(), 1), HasCode(Code::kDataLoss));
+  EXPECT_THAT(file_->PRead(kLocalBlockSize, rest.data(), 1), HasCode(Code::kDataLoss));
 }
 
 TEST_F(LocalReadTest, WithoutTheUnixSocketTheOtherOneServes) {

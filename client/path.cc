@@ -22,21 +22,10 @@ std::string NormalizePath(std::string_view path) {
   return normal.empty() ? "/" : normal;
 }
 
-std::string JoinPath(std::string_view parent, std::string_view name) {
-  std::string path(parent);
-  if (path.empty() || path.back() != '/') path += '/';
-  return path.append(name);
-}
-
 std::string ParentPath(std::string_view path) {
   const size_t slash = path.rfind('/');
   if (slash == std::string_view::npos || path == "/") return "";
   return slash == 0 ? "/" : std::string(path.substr(0, slash));
-}
-
-std::string BaseName(std::string_view path) {
-  const size_t slash = path.rfind('/');
-  return std::string(slash == std::string_view::npos ? path : path.substr(slash + 1));
 }
 
 }  // namespace tusk::client

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/base/bytes.h"
+#include "common/base/text.h"
 #include "common/datatransfer/op_header.h"
 #include "common/datatransfer/packet_stream.h"
 #include "common/io/process_disk.h"
@@ -18,12 +19,6 @@ namespace tusk::client {
 namespace {
 
 constexpr size_t kBufferBytes = 64 << 10;
-
-void Replace(std::string* text, std::string_view what, const std::string& with) {
-  for (size_t at = 0; (at = text->find(what, at)) != std::string::npos; at += with.size()) {
-    text->replace(at, what.size(), with);
-  }
-}
 
 StatusOr<size_t> ReadFully(int fd, int64_t offset, char* to, size_t count,
                            const std::string& name) {
@@ -184,8 +179,8 @@ StatusOr<size_t> LocalReplica::ReadChunks(int64_t offset, char* to, size_t count
 
 std::string DomainSocketPath(const std::string& configured, const DatanodeId& datanode) {
   std::string path = configured;
-  Replace(&path, "_HOST", datanode.ip_addr);
-  Replace(&path, "_PORT", std::to_string(datanode.xfer_port));
+  path = ReplaceAll(path, "_HOST", datanode.ip_addr);
+  path = ReplaceAll(path, "_PORT", std::to_string(datanode.xfer_port));
   return path;
 }
 

@@ -12,6 +12,8 @@ set(CMAKE_CXX_FLAGS_DEBUG "-O1 -g1")
 
 add_compile_options(-Wall -Wextra $<$<BOOL:${TUSK_WERROR}>:-Werror> -Wno-missing-field-initializers -fno-omit-frame-pointer)
 add_link_options(-Wl,--as-needed)
+# Messages name a source by its place in the tree, wherever the tree was.
+add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
 
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # g++ 12 sees overlaps in std::string::insert and uninitialised optionals that are not there
@@ -39,6 +41,31 @@ if(TUSK_SANITIZE)
     add_compile_definitions(BOOST_ASIO_DISABLE_FENCED_BLOCK)
   endif()
 endif()
+
+# One compiler for each core, but no more than fit into memory, a container's limit included. The
+# largest unit, one of tests, takes nearly this many MB.
+set(compiler_mb 1500)
+cmake_host_system_information(RESULT memory_mb QUERY TOTAL_PHYSICAL_MEMORY)
+if(EXISTS /sys/fs/cgroup/memory.max)
+  file(STRINGS /sys/fs/cgroup/memory.max limit REGEX "^[0-9]+$")
+  if(limit)
+    math(EXPR limit "${limit} / 1048576")
+    if(limit LESS memory_mb)
+      set(memory_mb ${limit})
+    endif()
+  endif()
+endif()
+# A quarter is left to the desktop and whatever else runs.
+math(EXPR compilers "${memory_mb} * 3 / 4 / ${compiler_mb}")
+include(ProcessorCount)
+ProcessorCount(cores)
+if(cores GREATER 0 AND cores LESS compilers)
+  set(compilers ${cores})
+elseif(compilers LESS 1)
+  set(compilers 1)
+endif()
+set_property(GLOBAL APPEND PROPERTY JOB_POOLS compilers=${compilers})
+set(CMAKE_JOB_POOL_COMPILE compilers)
 
 find_program(TUSK_CCACHE ccache)
 if(TUSK_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)

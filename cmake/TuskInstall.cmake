@@ -35,7 +35,7 @@ install(FILES ${PROJECT_BINARY_DIR}/python/tusk_cloudpickle/LICENSE DESTINATION 
         RENAME cloudpickle.copyright)
 
 # A wheel cannot hold links, so it has a copy of this program in the place of each link in bin/.
-tusk_program(tusk-front SRCS packaging/front_main.cc)
+tusk_program(tusk-front SRCS packaging/front_main.cc HEADERS none)
 install(TARGETS tusk-front DESTINATION ${home}/bin)
 
 # The CMake package.

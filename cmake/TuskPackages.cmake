@@ -29,6 +29,14 @@ tusk_import_library(bzip2 bzlib.h bz2)
 tusk_import_library(re2lib re2/re2.h re2)
 tusk_import_library(xxhash xxhash.h xxhash)
 
+# Each shared library slows the start of a command, so programs take Boost.Filesystem's archive. Its
+# code is not position-independent: shared libraries cannot.
+find_library(boost_filesystem_ARCHIVE libboost_filesystem.a REQUIRED)
+add_library(tusk_boost_filesystem INTERFACE)
+target_link_libraries(
+  tusk_boost_filesystem
+  INTERFACE "$<IF:$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>,${boost_filesystem_ARCHIVE},Boost::filesystem>")
+
 add_library(tusk_spdlog INTERFACE)
 target_compile_definitions(tusk_spdlog INTERFACE SPDLOG_COMPILED_LIB SPDLOG_FMT_EXTERNAL)
 target_link_libraries(tusk_spdlog INTERFACE spdlog::spdlog)

@@ -6,8 +6,6 @@
 if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   function(tusk_precompiled target set)
   endfunction()
-  function(tusk_precompiled_messages target)
-  endfunction()
   return()
 endif()
 
@@ -16,9 +14,14 @@ endif()
 set(precompiled_options -Wno-stringop-overflow -Wno-stringop-overread -Wno-array-bounds)
 
 set(standard_headers
-    <algorithm> <array> <atomic> <chrono> <condition_variable> <deque> <filesystem> <functional> <map> <memory>
-    <mutex> <optional> <set> <span> <sstream> <string> <string_view> <thread> <unordered_map> <unordered_set>
-    <utility> <variant> <vector> <fmt/core.h>)
+    <algorithm> <array> <atomic> <charconv> <chrono> <cmath> <condition_variable> <deque> <filesystem> <fstream>
+    <functional> <future> <list> <map> <memory> <mutex> <numeric> <optional> <queue> <ranges> <set> <shared_mutex>
+    <span> <sstream> <string> <string_view> <thread> <unordered_map> <unordered_set> <utility> <variant> <vector>
+    <fmt/core.h>
+    # What protoc writes includes all of these.
+    <google/protobuf/extension_set.h> <google/protobuf/generated_enum_util.h>
+    <google/protobuf/generated_message_util.h> <google/protobuf/io/zero_copy_stream_impl_lite.h>
+    <google/protobuf/repeated_field.h> <google/protobuf/wire_format_lite.h>)
 
 # Options and definitions must be those of the targets, or the compiler refuses the result.
 function(tusk_precompiled_set set)
@@ -36,18 +39,6 @@ if(TUSK_TESTS)
   target_compile_options(precompiled_tests PRIVATE $<$<CONFIG:Release>:-O1>)
   target_link_libraries(precompiled_tests PRIVATE GTest::gmock_main)
 endif()
-
-# What protoc writes includes all of these in every file.
-add_library(precompiled_messages OBJECT ${PROJECT_BINARY_DIR}/precompiled/standard.cc)
-target_compile_options(precompiled_messages PRIVATE -w)
-target_link_libraries(precompiled_messages PRIVATE protobuf::libprotobuf-lite)
-target_precompile_headers(
-  precompiled_messages PRIVATE <google/protobuf/extension_set.h> <google/protobuf/generated_enum_util.h>
-  <google/protobuf/generated_message_util.h> <google/protobuf/io/zero_copy_stream_impl_lite.h>
-  <google/protobuf/repeated_field.h> <google/protobuf/wire_format_lite.h>)
-function(tusk_precompiled_messages target)
-  target_precompile_headers(${target} REUSE_FROM precompiled_messages)
-endfunction()
 
 function(tusk_precompiled target set)
   if(set STREQUAL none)

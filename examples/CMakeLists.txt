@@ -1,13 +1,10 @@
 # The built-in programs: `tusk job run wordcount ...` finds them by name. Each is written as a user's
 # program is: it includes tusk/ headers and links Tusk::tusk.
-if(NOT TARGET Tusk::tusk)
-  return()
-endif()
-
 function(tusk_example name)
   add_executable(${name} ${ARGN})
   target_link_libraries(${name} PRIVATE Tusk::tusk)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/examples)
+  tusk_precompiled(${name} standard)
   tusk_integration_needs(${name})
 endfunction()
 

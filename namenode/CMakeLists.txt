@@ -1,1 +1,1 @@
-tusk_folders(blocks edits journal namesystem ha link rpc web server balancer)
+tusk_folders(blocks edits journal namesystem ha link rpc web server)

@@ -15,7 +15,6 @@ from typing import NamedTuple
 ROOT = Path(__file__).resolve().parent.parent
 BUILD_MB = 1000  # Objects and precompiled headers need that much room.
 STAGE_MB = 150
-COMPILER_BYTES = 3 << 29  # One compiler takes up to 1.5 GB of memory.
 
 # For each GLIBCXX_3.4.N: the GCC that brought it, and the oldest glibc 2.N whose distributions all have it.
 LIBSTDCXX = {29: (11, 34), 30: (12, 35), 31: (13, 38), 32: (13, 38), 33: (14, 39), 34: (15, 42)}
@@ -67,11 +66,9 @@ def build() -> Path:
     folder = ROOT / "build/package"
     if not folder.exists():
         require_room(ROOT, BUILD_MB, "build on another disk (pip clones into TMPDIR)")
-    memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
-    jobs = max(1, min(len(os.sched_getaffinity(0)), memory // COMPILER_BYTES))
     # A newer compiler's new warnings must not stop an installation.
     run("cmake", "-S", ROOT, "-B", folder, "--preset", "release", "-DTUSK_TESTS=OFF", "-DTUSK_WERROR=OFF")
-    run("cmake", "--build", folder, "--parallel", os.environ.get("CMAKE_BUILD_PARALLEL_LEVEL") or jobs)
+    run("cmake", "--build", folder)
     return folder
 
 

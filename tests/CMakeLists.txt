@@ -20,4 +20,18 @@ function(tusk_shell_test name script)
                        ENVIRONMENT "TUSK_BIN=${PROJECT_BINARY_DIR}/bin;TUSK_SLOWDOWN=${TUSK_SLOWDOWN}")
 endfunction()
 
-tusk_folders(minicluster engine sim durability integration compat shell fuzz)
+# The libraries with planted bugs (common/fault/planted_bug.h) are compiled once more with these bugs in
+# them, as planted_NAME. A program that links such objects takes nothing from the library that ships.
+foreach(library datanode_link namenode_blocks namenode_edits namenode_ha namenode_journal namenode_namesystem)
+  get_target_property(sources ${library} SOURCES)
+  get_target_property(folder ${library} SOURCE_DIR)
+  list(TRANSFORM sources PREPEND ${folder}/)
+  add_library(planted_${library} OBJECT ${sources})
+  target_link_libraries(planted_${library} PRIVATE ${library})
+  target_compile_definitions(planted_${library} PRIVATE TUSK_PLANTED_BUGS)
+  tusk_precompiled(planted_${library} standard)
+  tusk_cold(planted_${library})
+  list(APPEND planted_libraries planted_${library})
+endforeach()
+
+tusk_folders(engine sim durability integration compat shell fuzz)

@@ -2,7 +2,7 @@
 //   LOG_INFO("pipeline set up block={} targets={}", block_id, targets.size());
 //
 // Threads: every macro is thread-safe. Never log under a lock that serves requests.
-// The CLI does not call InitLogging: its warnings and errors go to stderr, nothing below.
+// The command line logs only warnings and errors, to stderr.
 #pragma once
 
 #include <fmt/core.h>

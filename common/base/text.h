@@ -3,7 +3,6 @@
 #pragma once
 
 #include <charconv>
-#include <concepts>
 #include <limits>
 #include <optional>
 #include <string>
@@ -14,24 +13,29 @@
 namespace tusk {
 
 // Returns the number that all of `text` spells. Returns nothing if the text is empty, holds
-// anything else (a blank or a "+" too), or if the number does not fit into T.
-template <std::integral T>
-std::optional<T> ParseNumber(std::string_view text, int base = 10) {
+// anything else (a blank or a "+" too), or if the number does not fit into T. `base` is for
+// integers. A floating-point T takes "0.5" and "1e-3", but also "inf" and "nan".
+template <typename T>
+std::optional<T> ParseNumber(std::string_view text, [[maybe_unused]] int base = 10) {
   T value = 0;
   const char* const end = text.data() + text.size();
-  const auto [rest, error] = std::from_chars(text.data(), end, value, base);
-  if (error != std::errc() || rest != end) return std::nullopt;
+  std::from_chars_result parsed{};
+  if constexpr (std::is_integral_v<T>) {
+    parsed = std::from_chars(text.data(), end, value, base);
+  } else {
+    parsed = std::from_chars(text.data(), end, value);
+  }
+  if (parsed.ec != std::errc() || parsed.ptr != end) return std::nullopt;
   return value;
 }
 
-// The same for a fraction, such as "0.5" or "1e-3". "inf" and "nan" count as numbers.
-template <std::floating_point T>
-std::optional<T> ParseNumber(std::string_view text) {
-  T value = 0;
-  const char* const end = text.data() + text.size();
-  const auto [rest, error] = std::from_chars(text.data(), end, value);
-  if (error != std::errc() || rest != end) return std::nullopt;
-  return value;
+// As ParseNumber, for filling the fields of a record. Returns false and leaves `out` as it is if
+// `text` is no such number.
+template <typename T>
+[[nodiscard]] bool ParseInto(std::string_view text, T* out, int base = 10) {
+  const std::optional<T> value = ParseNumber<T>(text, base);
+  if (value.has_value()) *out = *value;
+  return value.has_value();
 }
 
 // As ParseNumber, but also returns nothing for a number below `least` or above `most`.

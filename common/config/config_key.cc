@@ -7,6 +7,7 @@
 #include <iterator>
 #include <unordered_map>
 
+#include "common/base/text.h"
 #include "common/config/configuration.h"
 #include "common/config/default_xml.h"
 #include "common/config/old_job_names.h"
@@ -44,30 +45,15 @@ Duration UnitLength(TimeUnit unit) {
   return std::chrono::milliseconds(1);
 }
 
-std::string_view TrimBlanks(std::string_view text) {
-  constexpr std::string_view kBlanks = " \t\r\n";
-  const size_t first = text.find_first_not_of(kBlanks);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(kBlanks) - first + 1);
-}
-
 bool ParseWhole(std::string_view text, int64_t* value) {
   if (text.starts_with('+')) text.remove_prefix(1);
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), *value);
-  return error == std::errc() && end == text.data() + text.size() && !text.empty();
-}
-
-std::string Lower(std::string_view text) {
-  std::string out(text);
-  std::transform(out.begin(), out.end(), out.begin(),
-                 [](unsigned char c) { return std::tolower(c); });
-  return out;
+  return ParseInto(text, value);
 }
 
 }  // namespace
 
 StatusOr<Duration> ParseDuration(std::string_view text, TimeUnit unit) {
-  std::string digits = Lower(TrimBlanks(text));
+  std::string digits = ToLower(Trim(text));
   Duration length = UnitLength(unit);
   for (const UnitName& name : kUnits) {
     if (!std::string_view(digits).ends_with(name.suffix)) continue;
@@ -77,7 +63,7 @@ StatusOr<Duration> ParseDuration(std::string_view text, TimeUnit unit) {
   }
   int64_t count = 0;
   int64_t nanos = 0;
-  if (!ParseWhole(TrimBlanks(digits), &count)) {
+  if (!ParseWhole(Trim(digits), &count)) {
     return InvalidArgumentError("\"" + std::string(text) + "\" is not a time");
   }
   // Hadoop's defaults hold Long.MAX_VALUE for "never": as long as we can count.
@@ -99,7 +85,7 @@ std::string FormatDuration(Duration duration) {
 }
 
 StatusOr<int64_t> ParseSize(std::string_view text) {
-  std::string_view digits = TrimBlanks(text);
+  std::string_view digits = Trim(text);
   int shift = 0;
   if (!digits.empty()) {
     constexpr std::string_view kLetters = "kmgtpe";
@@ -111,7 +97,7 @@ StatusOr<int64_t> ParseSize(std::string_view text) {
   }
   int64_t count = 0;
   int64_t bytes = 0;
-  if (!ParseWhole(TrimBlanks(digits), &count) ||
+  if (!ParseWhole(Trim(digits), &count) ||
       __builtin_mul_overflow(count, int64_t{1} << shift, &bytes)) {
     return InvalidArgumentError("\"" + std::string(text) + "\" is not a size");
   }
@@ -132,14 +118,10 @@ std::string FormatSize(int64_t bytes) {
 
 std::vector<std::string> SplitList(std::string_view text) {
   std::vector<std::string> parts;
-  while (true) {
-    const size_t comma = std::min(text.find(','), text.size());
-    if (const auto part = TrimBlanks(text.substr(0, comma)); !part.empty()) {
-      parts.emplace_back(part);
-    }
-    if (comma == text.size()) return parts;
-    text.remove_prefix(comma + 1);
+  for (const std::string_view part : Split(text, ',')) {
+    if (!Trim(part).empty()) parts.emplace_back(Trim(part));
   }
+  return parts;
 }
 
 std::string_view KeyName(const KeyRef& key) {

@@ -6,11 +6,11 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <cstdlib>
 #include <fstream>
 #include <sstream>
 
+#include "common/base/text.h"
 #include "common/config/core_keys.h"
 #include "common/config/default_xml.h"
 #include "common/config/hadoop_xml.h"
@@ -22,13 +22,6 @@ namespace tusk {
 namespace {
 
 constexpr int kMaxExpansions = 20;  // as Hadoop: deeper is taken for a circle
-
-std::string_view TrimBlanks(std::string_view text) {
-  constexpr std::string_view kBlanks = " \t\r\n";
-  const size_t first = text.find_first_not_of(kBlanks);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(kBlanks) - first + 1);
-}
 
 std::string UserName() {
   if (const char* name = std::getenv("HADOOP_USER_NAME"); name != nullptr && *name != '\0') {
@@ -87,7 +80,7 @@ std::string Bounds(const T& key, std::string (*format)(int64_t)) {
 
 // To Hadoop <value></value> is no value.
 bool HasText(const std::optional<std::string>& configured) {
-  return configured.has_value() && !TrimBlanks(*configured).empty();
+  return configured.has_value() && !Trim(*configured).empty();
 }
 
 std::string FormatNumber(int64_t value) {
@@ -157,7 +150,7 @@ Status Configuration::AddXml(std::string_view xml, const std::string& source) {
 
 Status Configuration::AddOverride(std::string_view assignment) {
   const size_t equals = assignment.find('=');
-  const std::string_view name = TrimBlanks(assignment.substr(0, equals));
+  const std::string_view name = Trim(assignment.substr(0, equals));
   if (equals == std::string_view::npos || name.empty()) {
     return InvalidArgumentError("-D " + std::string(assignment) + ": expected key=value");
   }
@@ -229,22 +222,20 @@ Status Configuration::Bad(std::string_view name, std::string_view value,
 StatusOr<std::string> Configuration::Get(const StringKey& key) const {
   ASSIGN_OR_RETURN(auto text, Configured(key.name));
   if (!text.has_value()) return Expand(key.name, std::string(key.fallback));
-  return key.trim ? std::string(TrimBlanks(*text)) : *std::move(text);
+  return key.trim ? std::string(Trim(*text)) : *std::move(text);
 }
 
 StatusOr<int64_t> Configuration::Get(const IntKey& key) const {
   ASSIGN_OR_RETURN(const auto configured, Configured(key.name));
   if (!HasText(configured)) return key.fallback;
-  std::string_view text = TrimBlanks(*configured);
+  std::string_view text = Trim(*configured);
   int base = 10;
   if (text.starts_with("0x") || text.starts_with("0X")) {
     text.remove_prefix(2);
     base = 16;
   }
   int64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value, base);
-  const bool whole = error == std::errc() && end == text.data() + text.size() && !text.empty();
-  if (!whole || value < key.min || value > key.max) {
+  if (!ParseInto(text, &value, base) || value < key.min || value > key.max) {
     return Bad(key.name, *configured, "a whole number" + Bounds(key, FormatNumber));
   }
   return value;
@@ -253,9 +244,7 @@ StatusOr<int64_t> Configuration::Get(const IntKey& key) const {
 StatusOr<bool> Configuration::Get(const BoolKey& key) const {
   ASSIGN_OR_RETURN(const auto configured, Configured(key.name));
   if (!configured.has_value()) return key.fallback;
-  std::string text(TrimBlanks(*configured));
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](unsigned char c) { return std::tolower(c); });
+  const std::string text = ToLower(Trim(*configured));
   if (text == "true") return true;
   if (text == "false") return false;
   return key.fallback;  // as Hadoop takes "yes", "1" and ""; SiteWarnings tells of it
@@ -264,13 +253,11 @@ StatusOr<bool> Configuration::Get(const BoolKey& key) const {
 StatusOr<double> Configuration::Get(const DoubleKey& key) const {
   ASSIGN_OR_RETURN(const auto configured, Configured(key.name));
   if (!HasText(configured)) return key.fallback;
-  std::string_view text = TrimBlanks(*configured);
+  std::string_view text = Trim(*configured);
   // Hadoop's own defaults are written as Java writes floats: "0.999f".
   if (text.size() > 1 && (text.back() == 'f' || text.back() == 'F')) text.remove_suffix(1);
   double value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  const bool whole = error == std::errc() && end == text.data() + text.size() && !text.empty();
-  if (!whole || !(value >= key.min && value <= key.max)) {
+  if (!ParseInto(text, &value) || !(value >= key.min && value <= key.max)) {
     std::ostringstream wanted;
     wanted << "a number";
     if (key.min != std::numeric_limits<double>::lowest()) wanted << " of at least " << key.min;

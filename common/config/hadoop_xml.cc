@@ -7,16 +7,11 @@
 
 #include <pugixml.hpp>
 
+#include "common/base/text.h"
+
 namespace tusk {
 
 namespace {
-
-std::string Trimmed(std::string_view text) {
-  constexpr std::string_view kBlanks = " \t\r\n";
-  const size_t first = text.find_first_not_of(kBlanks);
-  if (first == std::string_view::npos) return {};
-  return std::string(text.substr(first, text.find_last_not_of(kBlanks) - first + 1));
-}
 
 ptrdiff_t LineOf(std::string_view xml, ptrdiff_t offset) {
   const size_t end = std::min(static_cast<size_t>(std::max<ptrdiff_t>(offset, 0)), xml.size());
@@ -119,15 +114,15 @@ class Reader {
 
   Status ReadProperty(const pugi::xml_node& node, std::string_view xml, const std::string& source) {
     XmlProperty property;
-    property.name = Trimmed(TextOf(node.child("name")));
-    if (property.name.empty()) property.name = Trimmed(node.attribute("name").value());
+    property.name = Trim(TextOf(node.child("name")));
+    if (property.name.empty()) property.name = Trim(node.attribute("name").value());
     if (property.name.empty()) {
       return BadXml(xml, source, node.offset_debug(), "a <property> has no <name>");
     }
     const pugi::xml_node value = node.child("value");
     property.has_value = value || node.attribute("value");
     property.value = value ? TextOf(value) : node.attribute("value").value();
-    property.is_final = Trimmed(TextOf(node.child("final"))) == "true" ||
+    property.is_final = Trim(TextOf(node.child("final"))) == "true" ||
                         std::string_view(node.attribute("final").value()) == "true";
     property.description = TextOf(node.child("description"));
     properties_.push_back(std::move(property));

@@ -39,7 +39,7 @@ bool IsDeclared(const std::string& name) {
   return FindKey(CurrentKeyName(name)) != nullptr;
 }
 
-std::optional<SuffixedKey> Split(const std::string& name, const Nameservices& all) {
+std::optional<SuffixedKey> SplitSuffix(const std::string& name, const Nameservices& all) {
   for (const auto& [nameservice, ids] : all) {
     for (const std::string& id : ids) {
       if (std::string base = name; RemoveWord(&base, nameservice + "." + id)) {
@@ -72,7 +72,7 @@ std::vector<SuffixedKey> SuffixedKeys(const Configuration& configuration) {
   for (const auto& [name, value] : configuration.All()) {
     // A nameservice may be called "dir", and dfs.namenode.name.dir is no key for it.
     if (IsDeclared(name) || name.starts_with(kIdsPrefix)) continue;
-    std::optional<SuffixedKey> key = Split(name, all);
+    std::optional<SuffixedKey> key = SplitSuffix(name, all);
     if (!key.has_value()) continue;
     key->name = name;
     key->value = value;

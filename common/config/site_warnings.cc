@@ -4,6 +4,7 @@
 #include <cctype>
 #include <string_view>
 
+#include "common/base/text.h"
 #include "common/config/key_suffix.h"
 
 namespace tusk {
@@ -72,7 +73,7 @@ constexpr UnreadKey kUnread[] = {
 };
 
 bool IsSwitchValue(std::string text) {
-  std::ranges::transform(text, text.begin(), [](unsigned char c) { return std::tolower(c); });
+  text = ToLower(text);
   std::erase_if(text, [](unsigned char c) { return std::isspace(c) != 0; });
   return text == "true" || text == "false";
 }

@@ -3,13 +3,13 @@
 #include <signal.h>
 #include <unistd.h>
 
-#include <charconv>
 #include <chrono>
 #include <cstdlib>
 #include <thread>
 #include <utility>
 
 #include "common/base/check.h"
+#include "common/base/text.h"
 
 namespace tusk {
 
@@ -18,10 +18,9 @@ namespace {
 // Points are static objects of many files: a list that needs no constructor of its own.
 constinit std::atomic<FaultPoint*> first_point{nullptr};
 
-StatusOr<int64_t> ParseNumber(std::string_view digits, std::string_view text) {
+StatusOr<int64_t> FaultNumber(std::string_view digits, std::string_view text) {
   int64_t value = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), value);
-  if (error != std::errc() || end != digits.data() + digits.size() || value < 0) {
+  if (!ParseInto(digits, &value) || value < 0) {
     return InvalidArgumentError("fault \"" + std::string(text) + "\": \"" + std::string(digits) +
                                 "\" is not a number");
   }
@@ -30,11 +29,11 @@ StatusOr<int64_t> ParseNumber(std::string_view digits, std::string_view text) {
 
 StatusOr<Duration> ParseDelay(std::string_view text, std::string_view fault) {
   if (text.ends_with("ms")) {
-    ASSIGN_OR_RETURN(const int64_t n, ParseNumber(text.substr(0, text.size() - 2), fault));
+    ASSIGN_OR_RETURN(const int64_t n, FaultNumber(text.substr(0, text.size() - 2), fault));
     return Duration(std::chrono::milliseconds(n));
   }
   if (text.ends_with("s")) {
-    ASSIGN_OR_RETURN(const int64_t n, ParseNumber(text.substr(0, text.size() - 1), fault));
+    ASSIGN_OR_RETURN(const int64_t n, FaultNumber(text.substr(0, text.size() - 1), fault));
     return Duration(std::chrono::seconds(n));
   }
   return InvalidArgumentError("fault \"" + std::string(fault) + "\": a delay is 100ms or 2s");
@@ -42,16 +41,6 @@ StatusOr<Duration> ParseDelay(std::string_view text, std::string_view fault) {
 
 Status UnknownPoint(std::string_view name) {
   return NotFoundError("no fault point is named \"" + std::string(name) + "\"");
-}
-
-std::vector<std::string_view> SplitAtCommas(std::string_view text) {
-  std::vector<std::string_view> parts;
-  while (!text.empty()) {
-    const size_t comma = std::min(text.find(','), text.size());
-    if (comma > 0) parts.push_back(text.substr(0, comma));
-    text.remove_prefix(std::min(comma + 1, text.size()));
-  }
-  return parts;
 }
 
 }  // namespace
@@ -64,7 +53,7 @@ StatusOr<Fault> Fault::Parse(std::string_view text) {
     std::string_view hit = text.substr(at + 1);
     fault.once = !hit.ends_with('+');
     if (!fault.once) hit.remove_suffix(1);
-    ASSIGN_OR_RETURN(fault.first_hit, ParseNumber(hit, text));
+    ASSIGN_OR_RETURN(fault.first_hit, FaultNumber(hit, text));
   }
   if (action == "crash") {
     fault.action = Action::kCrash;
@@ -139,7 +128,7 @@ std::vector<std::string> FaultPointNames() {
 
 Status ArmFaults(std::string_view text) {
   std::vector<std::pair<std::string_view, Fault>> faults;
-  for (const std::string_view part : SplitAtCommas(text)) {
+  for (const std::string& part : SplitNonEmpty(text, ',')) {
     const size_t equals = part.find('=');
     if (equals == std::string_view::npos) {
       return InvalidArgumentError("fault \"" + std::string(part) + "\": expected NAME=ACTION");

@@ -4,7 +4,7 @@
 //   if (kReplyBeforeSync.Chosen()) return work();
 //
 // Chosen as a fault point is armed: ScopedFault("planted.reply_before_sync", Fault::Error()).
-// Only test programs that compile such a source with TUSK_PLANTED_BUGS have it. In all others
+// Only the test programs that link planted_LIBRARY (tests/CMakeLists.txt) have it. In all others
 // Chosen() is the constant false: the libraries and the daemons hold neither name nor branch.
 #pragma once
 

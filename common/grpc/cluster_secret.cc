@@ -5,12 +5,12 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <charconv>
 #include <cstdlib>
 #include <vector>
 
 #include "common/base/hex.h"
 #include "common/base/random.h"
+#include "common/base/text.h"
 #include "common/security/digest.h"
 
 namespace tusk {
@@ -19,16 +19,6 @@ namespace {
 constexpr std::string_view kVersion = "1";
 constexpr size_t kMinSecretBytes = 16;
 constexpr size_t kMaxSecretBytes = 4096;
-
-std::vector<std::string_view> SplitBlanks(std::string_view text) {
-  std::vector<std::string_view> parts;
-  while (true) {
-    const size_t blank = text.find(' ');
-    parts.push_back(text.substr(0, blank));
-    if (blank == std::string_view::npos) return parts;
-    text.remove_prefix(blank + 1);
-  }
-}
 
 // The open file is checked, not the path: it cannot be exchanged in between.
 StatusOr<std::string> ReadOwnersFile(const std::string& path) {
@@ -105,16 +95,15 @@ std::string ClusterSecret::Sign(std::string_view method, std::string_view caller
 
 StatusOr<std::string> CallVerifier::Verify(std::string_view method, std::string_view header) {
   if (header.empty()) return Refused(method, "it shows no cluster secret");
-  const std::vector<std::string_view> parts = SplitBlanks(header);
+  const std::vector<std::string_view> parts = Split(header, ' ');
   if (parts.size() != 5 || parts[0] != kVersion) return Refused(method, "malformed signature");
   const std::string_view caller = parts[1], millis = parts[2], nonce = parts[3];
   if (!EqualDigests(secret_.Digest(method, caller, millis, nonce), parts[4])) {
     return Refused(method, "the cluster secret differs from ours (tusk.cluster.secret.file)");
   }
-  int64_t then = 0;
-  const auto parsed = std::from_chars(millis.data(), millis.data() + millis.size(), then);
+  const auto then = ParseNumberWithin<int64_t>(millis, 0);
   const int64_t now = clock_->WallMillis();
-  if (parsed.ec != std::errc() || std::llabs(now - then) > ToMillis(kWindow)) {
+  if (!then.has_value() || std::llabs(now - *then) > ToMillis(kWindow)) {
     return Refused(method, "its time is more than five minutes from ours: compare the clocks");
   }
   MutexLock lock(mu_);

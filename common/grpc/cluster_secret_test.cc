@@ -17,18 +17,18 @@ using ::testing::HasSubstr;
 
 constexpr char kMethod[] = "/tusk.DatanodeLink/Connect";
 
-ClusterSecret Secret(char fill) {
+ClusterSecret SecretOf(char fill) {
   return ClusterSecret::FromBytes(std::string(32, fill)).value();
 }
 
 class CallVerifierTest : public ::testing::Test {
  protected:
   std::string Signed(char secret = 's') {
-    return Secret(secret).Sign(kMethod, "datanode 1", clock_.WallMillis());
+    return SecretOf(secret).Sign(kMethod, "datanode 1", clock_.WallMillis());
   }
 
   FakeClock clock_;
-  CallVerifier verifier_{Secret('s'), &clock_};
+  CallVerifier verifier_{SecretOf('s'), &clock_};
 };
 
 TEST_F(CallVerifierTest, AcceptsACallSignedWithTheSameSecretAndNamesItsCaller) {
@@ -67,7 +67,7 @@ TEST(ClusterSecretTest, LoadsAFileThatOnlyItsOwnerMayReadAndCutsItsLineEnd) {
   EXPECT_THAT(ClusterSecret::Load(path), HasCode(Code::kPermissionDenied));
   ::chmod(path.c_str(), 0600);
   ASSERT_OK_AND_ASSIGN(const ClusterSecret loaded, ClusterSecret::Load(path));
-  EXPECT_EQ(loaded.Digest("m", "c", "1", "n"), Secret('k').Digest("m", "c", "1", "n"));
+  EXPECT_EQ(loaded.Digest("m", "c", "1", "n"), SecretOf('k').Digest("m", "c", "1", "n"));
 }
 
 TEST(ClusterSecretTest, SaysWhichFileIsMissingOrTooShort) {

@@ -1,47 +1,41 @@
 #include "common/http/http_message.h"
 
-#include <strings.h>
-
 #include <algorithm>
-#include <charconv>
+
+#include "common/base/text.h"
 
 namespace tusk {
 
 namespace {
 
-bool SameWithoutCase(std::string_view a, std::string_view b) {
-  return a.size() == b.size() && ::strncasecmp(a.data(), b.data(), a.size()) == 0;
-}
-
-bool ParseNumber(std::string_view text, int64_t* value) {
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), *value);
-  return error == std::errc() && end == text.data() + text.size() && *value >= 0;
+bool ParseOffset(std::string_view text, int64_t* value) {
+  return ParseInto(text, value) && *value >= 0;
 }
 
 }  // namespace
 
 std::string_view HttpHeaders::Get(std::string_view name) const {
   for (const auto& [field, value] : fields_) {
-    if (SameWithoutCase(field, name)) return value;
+    if (EqualsIgnoringCase(field, name)) return value;
   }
   return {};
 }
 
 bool HttpHeaders::Has(std::string_view name) const {
   return std::any_of(fields_.begin(), fields_.end(),
-                     [&](const auto& field) { return SameWithoutCase(field.first, name); });
+                     [&](const auto& field) { return EqualsIgnoringCase(field.first, name); });
 }
 
 std::string_view HttpRequest::Query(std::string_view name) const {
   for (const auto& [key, value] : query) {
-    if (SameWithoutCase(key, name)) return value;
+    if (EqualsIgnoringCase(key, name)) return value;
   }
   return {};
 }
 
 bool HttpRequest::HasQuery(std::string_view name) const {
   return std::any_of(query.begin(), query.end(),
-                     [&](const auto& entry) { return SameWithoutCase(entry.first, name); });
+                     [&](const auto& entry) { return EqualsIgnoringCase(entry.first, name); });
 }
 
 HttpResponse HttpResponse::Text(int status, std::string text) {
@@ -187,12 +181,12 @@ StatusOr<std::optional<ByteRange>> ParseRange(std::string_view header, int64_t t
   int64_t end = total - 1;
   if (first.empty()) {
     int64_t suffix = 0;
-    if (!ParseNumber(last, &suffix)) return std::optional<ByteRange>();
+    if (!ParseOffset(last, &suffix)) return std::optional<ByteRange>();
     start = std::max<int64_t>(total - suffix, 0);
     if (suffix == 0) start = total;
   } else {
-    if (!ParseNumber(first, &start)) return std::optional<ByteRange>();
-    if (!last.empty() && (!ParseNumber(last, &end) || end < start)) {
+    if (!ParseOffset(first, &start)) return std::optional<ByteRange>();
+    if (!last.empty() && (!ParseOffset(last, &end) || end < start)) {
       return std::optional<ByteRange>();
     }
     end = std::min(end, total - 1);

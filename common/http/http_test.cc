@@ -9,7 +9,6 @@
 #include "common/concurrent/notification.h"
 #include "common/http/http_client.h"
 #include "common/http/http_server.h"
-#include "common/http/static_files.h"
 #include "common/testing/eventually.h"
 #include "common/testing/status_matchers.h"
 #include "common/testing/temp_dir.h"
@@ -266,19 +265,16 @@ TEST_F(HttpTest, StopEndsAHandlerThatWaitsForItsClient) {
   }));
 }
 
-TEST_F(HttpTest, MetricsAndStaticFilesHaveTheirRoutes) {
+TEST_F(HttpTest, MetricsHaveTheirRoutes) {
   const MetricsBean bean = AddProcessBean(&registry_, "Test");
   HttpServerOptions options;
-  static const StaticFile kFiles[] = {{"/index.html", ContentTypeOf("/index.html"), "<p>"}};
   server_ = std::make_unique<HttpServer>(options);
   AddMetricsRoutes(server_.get(), &registry_);
-  AddStaticFiles(server_.get(), kFiles);
   ASSERT_OK(server_->Start());
   address_ = {"127.0.0.1", server_->port()};
   EXPECT_THAT(client_.Get(address_, "/jmx?qry=Hadoop:*")->body, HasSubstr("JvmMetrics"));
   EXPECT_EQ(client_.Get(address_, "/jmx?get=Hadoop:service=Test,name=X::Y")->status, 404);
   EXPECT_THAT(client_.Get(address_, "/prom")->body, HasSubstr("# TYPE jvm_metrics_"));
-  EXPECT_EQ(client_.Get(address_, "/")->body, "<p>");
 }
 
 }  // namespace

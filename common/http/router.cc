@@ -3,20 +3,16 @@
 #include <algorithm>
 #include <cctype>
 
+#include "common/base/text.h"
+
 namespace tusk {
 
 namespace {
 
 std::vector<std::string_view> SplitPath(std::string_view path) {
-  std::vector<std::string_view> parts;
   while (path.starts_with('/')) path.remove_prefix(1);
   while (path.ends_with('/')) path.remove_suffix(1);
-  while (!path.empty()) {
-    const size_t slash = std::min(path.find('/'), path.size());
-    parts.push_back(path.substr(0, slash));
-    path.remove_prefix(std::min(slash + 1, path.size()));
-  }
-  return parts;
+  return path.empty() ? std::vector<std::string_view>() : Split(path, '/');
 }
 
 int HexDigit(char c) {

@@ -1,6 +1,9 @@
-tusk_library(common_io SRCS buffer.cc checksum.cc codec.cc codec_blocks.cc codec_streams.cc directory_mode.cc env.cc
-                            frame_file.cc overlay_env.cc posix_env.cc process_disk.cc slow_disk.cc
-             DEPS common_base common_fault isal lz4 zstdlib snappylib bzip2 ZLIB::ZLIB)
+# The codecs are a library of their own, so that a daemon that compresses nothing loads none of theirs.
+tusk_library(common_codec SRCS codec.cc codec_blocks.cc codec_streams.cc
+             DEPS common_base isal lz4 zstdlib snappylib bzip2 ZLIB::ZLIB)
+tusk_library(common_io SRCS checksum.cc directory_mode.cc env.cc frame_file.cc overlay_env.cc posix_env.cc
+                            process_disk.cc slow_disk.cc
+             DEPS common_codec common_base common_fault tusk_boost_filesystem isal)
 tusk_test(common_io_test SRCS checksum_test.cc codec_test.cc env_test.cc frame_file_test.cc
           overlay_env_test.cc slow_disk_test.cc
           DEPS common_io common_testing LABELS unit)

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "common/base/text.h"
 #include "common/io/codec_streams.h"
 
 namespace tusk {
@@ -32,18 +33,13 @@ const FormatInfo& InfoOf(CompressionFormat format) {
   return kFormats[static_cast<size_t>(format)];
 }
 
-char AsciiLower(char c) {
-  return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-}
-
 }  // namespace
 
 CompressionFormat FormatOfFileName(std::string_view name) {
-  const auto same = [](char a, char b) { return AsciiLower(a) == AsciiLower(b); };
   for (const FormatInfo& info : kFormats) {
     if (info.extension.empty() || name.size() < info.extension.size()) continue;
     const std::string_view end = name.substr(name.size() - info.extension.size());
-    if (std::ranges::equal(end, info.extension, same)) return info.format;
+    if (EqualsIgnoringCase(end, info.extension)) return info.format;
   }
   return CompressionFormat::kNone;
 }

@@ -3,17 +3,15 @@
 #include <sys/stat.h>
 
 #include <cerrno>
-#include <charconv>
 
 #include "common/base/log.h"
+#include "common/base/text.h"
 
 namespace tusk {
 
 StatusOr<mode_t> ParseDirectoryMode(std::string_view digits) {
   mode_t mode = 0;
-  const char* const last = digits.data() + digits.size();
-  const auto [end, error] = std::from_chars(digits.data(), last, mode, 8);
-  if (error == std::errc() && end == last && mode <= 0777 && (mode & 0700) == 0700) return mode;
+  if (ParseInto(digits, &mode, 8) && mode <= 0777 && (mode & 0700) == 0700) return mode;
   return InvalidArgumentError("\"" + std::string(digits) +
                               "\" are no rights for a directory of our own; use 700 or 750");
 }

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "common/base/path.h"
 #include "common/base/status.h"
 
 namespace tusk {
@@ -112,9 +113,5 @@ class Env {
   // A folder and all that is below; ok when it is not there.
   Status RemoveTree(const std::string& path);
 };
-
-std::string ParentDir(std::string_view path);
-std::string BaseName(std::string_view path);
-std::string JoinPath(std::string_view dir, std::string_view name);
 
 }  // namespace tusk

@@ -4,7 +4,6 @@
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 
-#include "common/io/buffer.h"
 #include "common/io/directory_mode.h"
 #include "common/testing/fault_env.h"
 #include "common/testing/status_matchers.h"
@@ -145,18 +144,6 @@ TEST(PathTest, SplitsAndJoins) {
   EXPECT_EQ(BaseName("/"), "/");
   EXPECT_EQ(JoinPath("/", "a"), "/a");
   EXPECT_EQ(JoinPath("/a", "b"), "/a/b");
-}
-
-TEST(BufferTest, KeepsItsContentAndItsMemory) {
-  Buffer buffer(3);
-  buffer.Clear();
-  buffer.Append("abc");
-  buffer.Append("def");
-  EXPECT_EQ(buffer.view(), "abcdef");
-  const size_t capacity = buffer.capacity();
-  buffer.Clear();
-  buffer.ResizeDiscarding(capacity);
-  EXPECT_EQ(buffer.capacity(), capacity);
 }
 
 }  // namespace

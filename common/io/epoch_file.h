@@ -7,13 +7,13 @@
 #pragma once
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
 
 #include "common/base/status.h"
+#include "common/base/text.h"
 #include "common/io/env.h"
 
 namespace tusk {
@@ -30,8 +30,7 @@ inline StatusOr<uint64_t> ReadEpochFile(Env* env, const std::string& path) {
   uint64_t epoch = 0;
   if (rest.starts_with(kEpochFilePrefix) && rest.ends_with('\n')) {
     rest = rest.substr(kEpochFilePrefix.size(), rest.size() - kEpochFilePrefix.size() - 1);
-    const auto [end, error] = std::from_chars(rest.data(), rest.data() + rest.size(), epoch);
-    if (error == std::errc() && end == rest.data() + rest.size()) return epoch;
+    if (ParseInto(rest, &epoch)) return epoch;
   }
   return DataLossError(path + " is damaged: it should hold one line like epoch=7");
 }

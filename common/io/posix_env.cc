@@ -1,15 +1,16 @@
 #include "common/io/posix_env.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <utility>
+
+#include <boost/filesystem/directory.hpp>
+#include <boost/filesystem/operations.hpp>
 
 namespace tusk {
 
@@ -126,6 +127,18 @@ int OpenFlags(OpenMode mode) {
   return O_RDONLY;
 }
 
+// Returns false if the folder was there already. Only its owner may write to a new one, whatever
+// the umask allows.
+StatusOr<bool> MakeFolderIfMissing(const std::string& dir) {
+  namespace fs = boost::filesystem;
+  boost::system::error_code error;
+  const bool made = fs::create_directory(dir, error);
+  if (error) return ErrnoError("mkdir " + dir, error.value());
+  // A file system that keeps no permissions may refuse this; the folder is of use all the same.
+  if (made) fs::permissions(dir, fs::remove_perms | fs::group_write | fs::others_write, error);
+  return made;
+}
+
 class PosixLock final : public FileLock {
  public:
   explicit PosixLock(int fd) : fd_(fd) {}
@@ -163,42 +176,36 @@ StatusOr<FileInfo> PosixEnv::Stat(const std::string& path) {
 }
 
 StatusOr<std::vector<DirEntry>> PosixEnv::List(const std::string& dir) {
-  DIR* const handle = ::opendir(dir.c_str());
-  if (handle == nullptr) return ErrnoError("list " + dir, errno);
   std::vector<DirEntry> entries;
-  errno = 0;
-  while (const dirent* entry = ::readdir(handle)) {
-    const std::string name = entry->d_name;
-    if (name == "." || name == "..") continue;
-    bool is_dir = entry->d_type == DT_DIR;
-    struct stat info;
-    if (entry->d_type == DT_UNKNOWN || entry->d_type == DT_LNK) {
-      is_dir = ::stat(JoinPath(dir, name).c_str(), &info) == 0 && S_ISDIR(info.st_mode);
-      errno = 0;
-    }
-    entries.push_back({name, is_dir});
+  boost::system::error_code error;
+  const boost::filesystem::directory_iterator end;
+  for (boost::filesystem::directory_iterator it(dir, error); !error && it != end;
+       it.increment(error)) {
+    // An entry that cannot be looked at, such as a dangling link, counts as a file.
+    boost::system::error_code unknown;
+    entries.push_back(
+        {it->path().filename().string(), boost::filesystem::is_directory(it->status(unknown))});
   }
-  const int error = errno;
-  ::closedir(handle);
-  if (error != 0) return ErrnoError("list " + dir, error);
+  if (error) return ErrnoError("list " + dir, error.value());
   std::sort(entries.begin(), entries.end(),
             [](const DirEntry& a, const DirEntry& b) { return a.name < b.name; });
   return entries;
 }
 
 Status PosixEnv::MakeDir(const std::string& dir) {
-  if (::mkdir(dir.c_str(), 0755) != 0) return ErrnoError("mkdir " + dir, errno);
-  return Status::Ok();
+  ASSIGN_OR_RETURN(const bool made, MakeFolderIfMissing(dir));
+  return made ? Status::Ok() : ErrnoError("mkdir " + dir, EEXIST);
 }
 
+// Boost's create_directories would not make the new names durable, so each level is made here.
 Status PosixEnv::MakeDirs(const std::string& dir) {
-  struct stat info;
-  if (::stat(dir.c_str(), &info) == 0) {
-    return S_ISDIR(info.st_mode) ? Status::Ok() : ErrnoError("mkdir " + dir, ENOTDIR);
-  }
+  boost::system::error_code error;
+  const boost::filesystem::file_status status = boost::filesystem::status(dir, error);
+  if (boost::filesystem::is_directory(status)) return Status::Ok();
+  if (boost::filesystem::exists(status)) return ErrnoError("mkdir " + dir, ENOTDIR);
   const std::string parent = ParentDir(dir);
   if (parent != dir) RETURN_IF_ERROR(MakeDirs(parent));
-  if (::mkdir(dir.c_str(), 0755) != 0 && errno != EEXIST) return ErrnoError("mkdir " + dir, errno);
+  RETURN_IF_ERROR(MakeFolderIfMissing(dir).status());
   return SyncDir(parent);
 }
 
@@ -234,11 +241,10 @@ Status PosixEnv::SyncDir(const std::string& dir) {
 }
 
 StatusOr<DiskSpace> PosixEnv::Space(const std::string& path) {
-  struct statvfs info;
-  if (::statvfs(path.c_str(), &info) != 0) return ErrnoError("statvfs " + path, errno);
-  const auto unit = static_cast<int64_t>(info.f_frsize);
-  return DiskSpace{static_cast<int64_t>(info.f_blocks) * unit,
-                   static_cast<int64_t>(info.f_bavail) * unit};
+  boost::system::error_code error;
+  const boost::filesystem::space_info space = boost::filesystem::space(path, error);
+  if (error) return ErrnoError("statvfs " + path, error.value());
+  return DiskSpace{static_cast<int64_t>(space.capacity), static_cast<int64_t>(space.available)};
 }
 
 StatusOr<std::unique_ptr<FileLock>> PosixEnv::Lock(const std::string& path) {

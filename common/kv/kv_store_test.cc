@@ -3,7 +3,7 @@
 
 #include "common/io/env.h"
 #include "common/kv/leveldb_store.h"
-#include "common/kv/memory_store.h"
+#include "common/kv/testing/memory_store.h"
 #include "common/testing/fault_env.h"
 #include "common/testing/status_matchers.h"
 #include "common/testing/temp_dir.h"

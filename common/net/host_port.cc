@@ -4,16 +4,16 @@
 #include <netdb.h>
 #include <unistd.h>
 
-#include <charconv>
 #include <cstring>
+
+#include "common/base/text.h"
 
 namespace tusk {
 
 namespace {
 
 bool ParsePort(std::string_view text, int* port) {
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), *port);
-  return error == std::errc() && end == text.data() + text.size() && *port >= 0 && *port <= 65535;
+  return ParseInto(text, port) && *port >= 0 && *port <= 65535;
 }
 
 Status BadHostPort(std::string_view text) {

@@ -60,7 +60,7 @@ class SocketAddress {
 // and no resolver or script gets to see them.
 bool MayBeHostName(std::string_view text);
 
-// Blocks in the resolver (not for addresses as text): never on an I/O thread; see Resolver.
+// Blocks in the resolver (not for addresses as text): never on an I/O thread.
 StatusOr<std::vector<SocketAddress>> Resolve(const HostPort& where);
 
 // True for 127.0.0.0/8 and ::1. "Same host" is not this: it means the same address.

@@ -12,7 +12,6 @@
 #include "common/net/host_port.h"
 #include "common/net/listener_pause.h"
 #include "common/net/own_host.h"
-#include "common/net/resolver.h"
 #include "common/net/socket.h"
 #include "common/net/topology.h"
 #include "common/testing/fake_clock.h"
@@ -99,34 +98,6 @@ TEST(OwnHostTest, ADefaultAddressBecomesOnesOwnAChosenOneStays) {
   EXPECT_EQ(own.ListenAt({"0.0.0.0", 80}, /*chosen=*/true), (HostPort{"0.0.0.0", 80}));
   EXPECT_EQ(own.ListenAt({"nn1", 80}, /*chosen=*/false), (HostPort{"nn1", 80}));
   EXPECT_EQ(own.BoundTo("10.1.2.3", 80), (HostPort{"10.1.2.3,127.0.10.1", 80}));
-}
-
-TEST(ResolverTest, SharesLookUpsAndRemembersThemForAWhile) {
-  ManualExecutor executor;
-  FakeClock clock;
-  int look_ups = 0;
-  int answers = 0;
-  Resolver resolver(&executor, &clock, 30s, [&](const HostPort& where) {
-    ++look_ups;
-    return StatusOr<std::vector<SocketAddress>>(
-        std::vector<SocketAddress>{*SocketAddress::Parse("10.1.2.3", where.port)});
-  });
-  const auto take = [&](StatusOr<std::vector<SocketAddress>> result) {
-    EXPECT_EQ(result->at(0).ToString(), "10.1.2.3:80");
-    ++answers;
-  };
-  resolver.Resolve({"nn", 80}, take);
-  resolver.Resolve({"nn", 80}, take);
-  EXPECT_EQ(answers, 0);
-  executor.RunAll();
-  EXPECT_EQ(answers, 2);
-  EXPECT_EQ(look_ups, 1);
-  resolver.Resolve({"nn", 80}, take);
-  EXPECT_EQ(answers, 3);
-  clock.Advance(31s);
-  resolver.Resolve({"nn", 80}, take);
-  executor.RunAll();
-  EXPECT_EQ(look_ups, 2);
 }
 
 Deadline Soon() {

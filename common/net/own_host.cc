@@ -9,6 +9,8 @@
 #include <algorithm>
 #include <cstring>
 
+#include "common/base/text.h"
+
 namespace tusk {
 namespace {
 
@@ -62,16 +64,6 @@ std::vector<std::string> OutsideAddresses(const Interfaces& interfaces) {
     if (!IsForGuests(name)) addresses.push_back(address);
   }
   return addresses;
-}
-
-std::vector<std::string> SplitHosts(const std::string& hosts) {
-  std::vector<std::string> parts;
-  for (size_t from = 0; from <= hosts.size();) {
-    const size_t comma = std::min(hosts.find(',', from), hosts.size());
-    if (comma > from) parts.push_back(hosts.substr(from, comma - from));
-    from = comma + 1;
-  }
-  return parts;
 }
 
 // A name's addresses that this machine has. An address as text is taken as it is: whether it can be
@@ -130,7 +122,7 @@ StatusOr<std::vector<SocketAddress>> ListenAddresses(const HostPort& where) {
   const Interfaces interfaces = InterfacesUp();
   std::vector<SocketAddress> addresses;
   Status last = InvalidArgumentError("no host to listen on");
-  for (const std::string& host : SplitHosts(where.host)) {
+  for (const std::string& host : SplitNonEmpty(where.host, ',')) {
     const auto found = AddressesHere({host, where.port}, interfaces);
     if (!found.ok()) last = found.status();
     if (!found.ok()) continue;

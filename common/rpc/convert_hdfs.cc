@@ -28,7 +28,7 @@ hdfs::DatanodeInfoProto::AdminState ToProto(AdminState state) {
 void ToProto(const std::vector<StorageType>& from, hdfs::StorageTypesProto* to) {
   for (StorageType type : from) to->add_storagetypes(ToProto(type));
 }
-std::vector<StorageType> FromProto(const hdfs::StorageTypesProto& from) {
+std::vector<StorageType> StorageTypesOf(const hdfs::StorageTypesProto& from) {
   std::vector<StorageType> types;
   for (int type : from.storagetypes()) types.push_back(FromWire(type));
   return types;
@@ -344,8 +344,9 @@ void ToProto(const StoragePolicy& from, hdfs::BlockStoragePolicyProto* to) {
 }
 
 StoragePolicy FromProto(const hdfs::BlockStoragePolicyProto& from) {
-  return {static_cast<int32_t>(from.policyid()), from.name(), FromProto(from.creationpolicy()),
-          FromProto(from.creationfallbackpolicy()), FromProto(from.replicationfallbackpolicy())};
+  return {static_cast<int32_t>(from.policyid()), from.name(), StorageTypesOf(from.creationpolicy()),
+          StorageTypesOf(from.creationfallbackpolicy()),
+          StorageTypesOf(from.replicationfallbackpolicy())};
 }
 
 void ToProto(const FsStats& from, hdfs::GetFsStatsResponseProto* to) {

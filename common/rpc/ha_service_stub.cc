@@ -10,7 +10,7 @@ namespace {
 constexpr std::string_view kProtocol = "org.apache.hadoop.ha.HAServiceProtocol";
 constexpr std::string_view kGetServiceStatus = "getServiceStatus";
 
-HaServiceStatus FromProto(const proto::ha::GetServiceStatusResponseProto& in) {
+HaServiceStatus ServiceStatusOf(const proto::ha::GetServiceStatusResponseProto& in) {
   return {.state = static_cast<HaServiceState>(in.state()),
           .ready_to_become_active = in.readytobecomeactive(),
           .not_ready_reason = in.notreadyreason()};
@@ -30,7 +30,7 @@ StatusOr<HaServiceStatus> HaServiceStub::GetServiceStatus() {
   proto::ha::GetServiceStatusResponseProto response;
   RETURN_IF_ERROR(client_->Call(server_, identity_, kProtocol, kGetServiceStatus,
                                 proto::ha::GetServiceStatusRequestProto(), &response, timeout_));
-  return FromProto(response);
+  return ServiceStatusOf(response);
 }
 
 void HaServiceStub::AskStatus(std::function<void(StatusOr<HaServiceStatus>)> done) {
@@ -46,7 +46,7 @@ void HaServiceStub::AskStatus(std::function<void(StatusOr<HaServiceStatus>)> don
                    proto::ha::GetServiceStatusResponseProto response;
                    const Status parsed = ParseResponse(kGetServiceStatus, *answer, &response);
                    if (!parsed.ok()) return done(parsed);
-                   done(FromProto(response));
+                   done(ServiceStatusOf(response));
                  });
 }
 

@@ -4,7 +4,7 @@
 
 #include "common/net/socket.h"
 #include "common/rpc/failover.h"
-#include "common/rpc/rpc_fixture.h"
+#include "common/rpc/testing/rpc_fixture.h"
 #include "common/security/token_secrets.h"
 #include "common/testing/eventually.h"
 #include "common/testing/status_matchers.h"

@@ -3,11 +3,11 @@
 #include <arpa/inet.h>
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
 #include <utility>
 
 #include "common/base/log.h"
+#include "common/base/text.h"
 #include "common/net/host_port.h"
 
 namespace tusk {
@@ -63,9 +63,8 @@ StatusOr<std::vector<ProxyUsers::Range>> ProxyUsers::ParseHosts(const std::strin
     const auto base = SocketAddress::Parse(entry.substr(0, slash), 0);
     const std::string_view digits = std::string_view(entry).substr(slash + 1);
     int bits = -1;
-    const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), bits);
-    const bool whole = error == std::errc() && end == digits.data() + digits.size();
-    if (!base.ok() || base->family() != AF_INET || !whole || bits < 0 || bits > 32) {
+    if (!base.ok() || base->family() != AF_INET || !ParseInto(digits, &bits) || bits < 0 ||
+        bits > 32) {
       return InvalidArgumentError(key + ": " + entry +
                                   " is no range of IPv4 addresses (10.1.0.0/16)");
     }

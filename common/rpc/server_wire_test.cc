@@ -7,7 +7,7 @@
 #include "common/base/random.h"
 #include "common/net/socket.h"
 #include "common/rpc/frame.h"
-#include "common/rpc/rpc_fixture.h"
+#include "common/rpc/testing/rpc_fixture.h"
 #include "common/security/sasl.h"
 #include "common/testing/eventually.h"
 #include "common/testing/status_matchers.h"
@@ -39,16 +39,16 @@ std::string Bytes(std::string_view hex) {
   return FromHex(hex).value();
 }
 
-std::string ClientId() {
+std::string WireClientId() {
   return Bytes("000102030405060708090a0b0c0d0e0f");
 }
 
-RpcRequestHeaderProto Header(int32_t call_id) {
+RpcRequestHeaderProto WireHeader(int32_t call_id) {
   RpcRequestHeaderProto header;
   header.set_rpckind(proto::rpc::RPC_PROTOCOL_BUFFER);
   header.set_rpcop(RpcRequestHeaderProto::RPC_FINAL_PACKET);
   header.set_callid(call_id);
-  header.set_clientid(ClientId());
+  header.set_clientid(WireClientId());
   header.set_retrycount(3);
   return header;
 }
@@ -68,7 +68,7 @@ std::string CallFrame(const RpcRequestHeaderProto& header, const std::string& me
 }
 
 std::string CallBytes(int32_t call_id, const std::string& method, const std::string& text) {
-  return CallFrame(Header(call_id), method, text);
+  return CallFrame(WireHeader(call_id), method, text);
 }
 
 struct Answer {
@@ -166,7 +166,7 @@ TEST_F(ServerWireTest, TheGateIsAskedOnceForTheAnswersOfATurn) {
     const Answer answer = wire.ReceiveAnswer();
     EXPECT_EQ(answer.header.callid(), call);
     EXPECT_EQ(answer.header.status(), RpcResponseHeaderProto::ERROR);
-    EXPECT_EQ(answer.header.clientid(), ClientId());
+    EXPECT_EQ(answer.header.clientid(), WireClientId());
     EXPECT_EQ(answer.header.retrycount(), 3);
     EXPECT_THAT(answer.header.exceptionclassname(), HasSubstr("StandbyException"));
   }
@@ -247,7 +247,7 @@ TEST_F(ServerWireTest, PreambleContextAndCallInOneSegmentAreAnsweredOnce) {
   EXPECT_EQ(answer.header.callid(), 5u);
   EXPECT_EQ(answer.header.status(), RpcResponseHeaderProto::SUCCESS);
   EXPECT_EQ(answer.header.serveripcversionnum(), 9u);
-  EXPECT_EQ(answer.header.clientid(), ClientId());
+  EXPECT_EQ(answer.header.clientid(), WireClientId());
   EXPECT_EQ(answer.header.retrycount(), 3);
   EXPECT_EQ(ToHex(answer.rest), "040a026869");
 }
@@ -272,7 +272,7 @@ TEST_F(ServerWireTest, PingsAreNeverAnswered) {
 TEST_F(ServerWireTest, EmptyAnswerKeepsItsLengthByte) {
   StartServer();
   Wire wire = Established();
-  RpcRequestHeaderProto header = Header(1);
+  RpcRequestHeaderProto header = WireHeader(1);
   RequestHeaderProto request;
   request.set_methodname("getProtocolVersions");
   request.set_declaringclassprotocolname("org.apache.hadoop.ipc.ProtocolMetaInfoPB");
@@ -312,16 +312,16 @@ TEST_F(ServerWireTest, WrongMethodProtocolVersionAndBodyAreErrorsOfOneCall) {
   EXPECT_EQ(answer.header.exceptionclassname(), "org.apache.hadoop.ipc.RpcNoSuchMethodException");
   EXPECT_EQ(answer.header.errordetail(), RpcResponseHeaderProto::ERROR_NO_SUCH_METHOD);
 
-  answer = wire.Send(CallFrame(Header(2), "echo", "x", "org.Other")).ReceiveAnswer();
+  answer = wire.Send(CallFrame(WireHeader(2), "echo", "x", "org.Other")).ReceiveAnswer();
   EXPECT_EQ(answer.header.exceptionclassname(), "org.apache.hadoop.ipc.RpcNoSuchProtocolException");
   EXPECT_EQ(answer.header.errormsg(), "Unknown protocol: org.Other");
   EXPECT_EQ(answer.header.errordetail(), RpcResponseHeaderProto::ERROR_NO_SUCH_PROTOCOL);
 
-  answer = wire.Send(CallFrame(Header(3), "echo", "x", kTestProtocol, 2)).ReceiveAnswer();
+  answer = wire.Send(CallFrame(WireHeader(3), "echo", "x", kTestProtocol, 2)).ReceiveAnswer();
   EXPECT_EQ(answer.header.exceptionclassname(), "org.apache.hadoop.ipc.RPC$VersionMismatch");
   EXPECT_EQ(answer.header.errordetail(), RpcResponseHeaderProto::ERROR_RPC_VERSION_MISMATCH);
 
-  const RpcRequestHeaderProto header = Header(4);
+  const RpcRequestHeaderProto header = WireHeader(4);
   RequestHeaderProto request;
   request.set_methodname("echo");
   request.set_declaringclassprotocolname(kTestProtocol);
@@ -383,15 +383,15 @@ struct FatalCase {
 
 TEST_F(ServerWireTest, BrokenHeadersEndTheConnectionWithAReason) {
   StartServer();
-  RpcRequestHeaderProto no_kind = Header(6);
+  RpcRequestHeaderProto no_kind = WireHeader(6);
   no_kind.clear_rpckind();
-  RpcRequestHeaderProto no_op = Header(7);
+  RpcRequestHeaderProto no_op = WireHeader(7);
   no_op.clear_rpcop();
-  RpcRequestHeaderProto writable = Header(8);
+  RpcRequestHeaderProto writable = WireHeader(8);
   writable.set_rpckind(proto::rpc::RPC_WRITABLE);
-  RpcRequestHeaderProto closing = Header(9);
+  RpcRequestHeaderProto closing = WireHeader(9);
   closing.set_rpcop(RpcRequestHeaderProto::RPC_CLOSE_CONNECTION);
-  const RpcRequestHeaderProto header_only = Header(10);
+  const RpcRequestHeaderProto header_only = WireHeader(10);
   std::string alone;
   AppendFrame(&alone, {&header_only});
   const auto invalid = RpcResponseHeaderProto::FATAL_INVALID_RPC_HEADER;
@@ -439,7 +439,7 @@ TEST_F(ServerWireTest, OversizedAndNegativeLengthsCloseWithoutAnAnswer) {
 
 TEST_F(ServerWireTest, ContextWithoutAUserIsRefused) {
   StartServer();
-  const RpcRequestHeaderProto header = Header(kRpcConnectionContext);
+  const RpcRequestHeaderProto header = WireHeader(kRpcConnectionContext);
   const IpcConnectionContextProto nobody;
   std::string frame;
   AppendFrame(&frame, {&header, &nobody});
@@ -450,7 +450,7 @@ TEST_F(ServerWireTest, ContextWithoutAUserIsRefused) {
 
 TEST_F(ServerWireTest, LongNamesOfUsersAreRefused) {
   StartServer();
-  const RpcRequestHeaderProto header = Header(kRpcConnectionContext);
+  const RpcRequestHeaderProto header = WireHeader(kRpcConnectionContext);
   for (const bool real : {false, true}) {
     IpcConnectionContextProto context;
     context.mutable_userinfo()->set_effectiveuser(std::string(real ? 1 : 5 << 20, 'u'));
@@ -466,10 +466,11 @@ TEST_F(ServerWireTest, LongNamesOfUsersAreRefused) {
 TEST_F(ServerWireTest, LongTextsOfAHeaderDoNotComeBack) {
   StartServer();
   const std::string text(1 << 20, 'x');
-  RpcRequestHeaderProto long_id = Header(1);
+  RpcRequestHeaderProto long_id = WireHeader(1);
   long_id.set_clientid(text);
-  for (const std::string& call : {CallBytes(1, text, ""), CallFrame(Header(1), "echo", "", text),
-                                  CallFrame(long_id, "echo", "")}) {
+  for (const std::string& call :
+       {CallBytes(1, text, ""), CallFrame(WireHeader(1), "echo", "", text),
+        CallFrame(long_id, "echo", "")}) {
     const Answer answer = Established().Send(call).ReceiveAnswer();
     EXPECT_NE(answer.header.status(), RpcResponseHeaderProto::SUCCESS);
     EXPECT_LT(answer.header.ByteSizeLong(), 2000u);
@@ -479,7 +480,7 @@ TEST_F(ServerWireTest, LongTextsOfAHeaderDoNotComeBack) {
 // --- SASL frames
 
 std::string SaslFrame(const RpcSaslProto& message) {
-  RpcRequestHeaderProto header = Header(kRpcSasl);
+  RpcRequestHeaderProto header = WireHeader(kRpcSasl);
   header.set_clientid("");
   header.set_retrycount(-1);
   std::string frame;

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "common/base/text.h"
 #include "common/concurrent/notification.h"
 #include "common/config/configuration.h"
 #include "common/config/core_keys.h"
@@ -16,18 +17,12 @@ namespace {
 
 constexpr int kUselessAfter = 10;  // times the cache time, as in Hadoop
 
-std::string_view Trimmed(std::string_view text) {
-  const size_t first = text.find_first_not_of(" \t\r\n");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t\r\n") - first + 1);
-}
-
 // Calls `take` with each trimmed, non-empty piece.
 template <typename Take>
 void ForEachPiece(std::string_view text, char separator, Take take) {
   while (!text.empty()) {
     const size_t end = text.find(separator);
-    const std::string_view piece = Trimmed(text.substr(0, end));
+    const std::string_view piece = Trim(text.substr(0, end));
     if (!piece.empty()) take(piece);
     if (end == std::string_view::npos) return;
     text.remove_prefix(end + 1);
@@ -43,7 +38,7 @@ std::map<std::string, GroupMapping::Groups> ParseGroupOverrides(std::string_view
     GroupMapping::Groups groups;
     ForEachPiece(entry.substr(std::min(equals + 1, entry.size())), ',',
                  [&](std::string_view group) { groups.emplace_back(group); });
-    overrides[std::string(Trimmed(entry.substr(0, equals)))] = std::move(groups);
+    overrides[std::string(Trim(entry.substr(0, equals)))] = std::move(groups);
   });
   return overrides;
 }

@@ -19,13 +19,13 @@ constexpr size_t kMaxDirectivesBytes = 16 << 10;
 
 using Directives = std::map<std::string, std::string, std::less<>>;
 
-Status Malformed(std::string_view what) {
+Status MalformedDigest(std::string_view what) {
   return InvalidArgumentError("malformed DIGEST-MD5 text: " + std::string(what));
 }
 
 // name=value or name="value", separated by commas; a repeated name is refused.
 StatusOr<Directives> ParseDirectives(std::string_view text) {
-  if (text.size() > kMaxDirectivesBytes) return Malformed("too long");
+  if (text.size() > kMaxDirectivesBytes) return MalformedDigest("too long");
   Directives directives;
   size_t at = 0;
   while (at < text.size()) {
@@ -34,7 +34,7 @@ StatusOr<Directives> ParseDirectives(std::string_view text) {
       continue;
     }
     const size_t equals = text.find('=', at);
-    if (equals == std::string_view::npos) return Malformed("a directive without '='");
+    if (equals == std::string_view::npos) return MalformedDigest("a directive without '='");
     const std::string name(text.substr(at, equals - at));
     std::string value;
     at = equals + 1;
@@ -43,14 +43,15 @@ StatusOr<Directives> ParseDirectives(std::string_view text) {
         if (text[at] == '\\' && at + 1 < text.size()) ++at;
         value.push_back(text[at]);
       }
-      if (at >= text.size()) return Malformed("an open quote");
+      if (at >= text.size()) return MalformedDigest("an open quote");
       ++at;
     } else {
       const size_t end = std::min(text.find(',', at), text.size());
       value = text.substr(at, end - at);
       at = end;
     }
-    if (!directives.emplace(name, std::move(value)).second) return Malformed("repeated " + name);
+    if (!directives.emplace(name, std::move(value)).second)
+      return MalformedDigest("repeated " + name);
   }
   return directives;
 }
@@ -113,14 +114,14 @@ StatusOr<std::string> DigestMd5Server::Verify(
   if (Value(said, "nonce") != nonce_ || Value(said, "realm") != kRealm ||
       Value(said, "nc") != "00000001" || Value(said, "digest-uri") != kDigestUri ||
       Value(said, "cnonce").empty()) {
-    return Malformed("nonce, realm, nc, cnonce or digest-uri");
+    return MalformedDigest("nonce, realm, nc, cnonce or digest-uri");
   }
   const std::string_view qop = Value(said, "qop");
   if (!qop.empty() && qop != "auth") return UnimplementedError("qop " + std::string(qop));
 
   const std::string user(Value(said, "username"));
   const StatusOr<std::string> identifier = FromBase64(user);
-  if (!identifier.ok()) return Malformed("username");
+  if (!identifier.ok()) return MalformedDigest("username");
   ASSIGN_OR_RETURN(const std::string password, password_of(*identifier));
   const DigestCredentials credentials{.user = user, .password = ToBase64(password)};
 
@@ -145,7 +146,8 @@ DigestMd5Client::DigestMd5Client(DigestCredentials credentials, std::string cnon
 StatusOr<std::string> DigestMd5Client::Respond(std::string_view challenge) {
   ASSIGN_OR_RETURN(const Directives said, ParseDirectives(challenge));
   const std::string nonce(Value(said, "nonce"));
-  if (nonce.empty() || Value(said, "algorithm") != "md5-sess") return Malformed("nonce, algorithm");
+  if (nonce.empty() || Value(said, "algorithm") != "md5-sess")
+    return MalformedDigest("nonce, algorithm");
   const std::string_view qop = Value(said, "qop");
   if (!qop.empty() && !ListsToken(qop, "auth")) {
     return UnimplementedError("the server insists on quality of protection " + std::string(qop) +

@@ -1,7 +1,7 @@
 #include "datanode/link/command_runner.h"
 
 #include "datanode/link/event_log.h"
-#include "datanode/storage/store_fixture.h"
+#include "datanode/storage/testing/store_fixture.h"
 
 namespace tusk::datanode {
 namespace {

@@ -7,7 +7,7 @@
 #include "common/grpc/datanode_link_codec.h"
 #include "common/grpc/server.h"
 #include "common/testing/eventually.h"
-#include "datanode/storage/store_fixture.h"
+#include "datanode/storage/testing/store_fixture.h"
 
 namespace tusk::datanode {
 namespace {

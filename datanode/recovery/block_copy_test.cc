@@ -3,7 +3,7 @@
 #include <thread>
 
 #include "common/testing/eventually.h"
-#include "datanode/transfer/transfer_fixture.h"
+#include "datanode/transfer/testing/transfer_fixture.h"
 
 namespace tusk::datanode {
 namespace {

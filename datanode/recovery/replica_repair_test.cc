@@ -2,7 +2,7 @@
 
 #include "common/testing/eventually.h"
 #include "datanode/recovery/block_copy.h"
-#include "datanode/transfer/transfer_fixture.h"
+#include "datanode/transfer/testing/transfer_fixture.h"
 
 namespace tusk::datanode {
 namespace {

@@ -1,9 +1,9 @@
 #include "datanode/storage/meta_file.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "common/base/bytes.h"
+#include "common/base/text.h"
 #include "common/io/checksum.h"
 
 namespace tusk::datanode {
@@ -12,11 +12,6 @@ namespace {
 constexpr std::string_view kBlockPrefix = "blk_";
 constexpr std::string_view kMetaSuffix = ".meta";
 constexpr int64_t kValidateStep = 1 << 20;
-
-bool ParseNumber(std::string_view text, int64_t* out) {
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), *out);
-  return error == std::errc() && end == text.data() + text.size();
-}
 
 StatusOr<std::string> ReadExactly(File* file, int64_t offset, int64_t size) {
   std::string bytes(static_cast<size_t>(size), '\0');
@@ -70,14 +65,14 @@ std::optional<ReplicaFileName> ParseReplicaFileName(std::string_view name) {
   name.remove_prefix(kBlockPrefix.size());
   int64_t id = 0;
   if (!name.ends_with(kMetaSuffix)) {
-    if (!ParseNumber(name, &id)) return std::nullopt;
+    if (!ParseInto(name, &id)) return std::nullopt;
     return ReplicaFileName{BlockId(id), std::nullopt};
   }
   name.remove_suffix(kMetaSuffix.size());
   const size_t underscore = name.rfind('_');
   int64_t stamp = 0;
-  if (underscore == std::string_view::npos || !ParseNumber(name.substr(0, underscore), &id) ||
-      !ParseNumber(name.substr(underscore + 1), &stamp)) {
+  if (underscore == std::string_view::npos || !ParseInto(name.substr(0, underscore), &id) ||
+      !ParseInto(name.substr(underscore + 1), &stamp)) {
     return std::nullopt;
   }
   return ReplicaFileName{BlockId(id), GenerationStamp(stamp)};

@@ -7,7 +7,7 @@
 #include "common/kv/leveldb_store.h"
 #include "common/testing/temp_dir.h"
 #include "common/testing/test_seed.h"
-#include "datanode/storage/store_fixture.h"
+#include "datanode/storage/testing/store_fixture.h"
 
 namespace tusk::datanode {
 namespace {

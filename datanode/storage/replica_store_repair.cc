@@ -8,7 +8,7 @@ namespace tusk::datanode {
 namespace {
 
 FAULT_POINT(kBeforeReplace, "datanode.storage.replace");
-FAULT_POINT(kBetweenRenames, "datanode.storage.replace.between_renames");
+FAULT_POINT(kBetweenReplaceRenames, "datanode.storage.replace.between_renames");
 
 }  // namespace
 
@@ -78,7 +78,7 @@ Status ReplicaStore::Replace(std::unique_ptr<ReplicaWriter> substitute) {
     RETURN_IF_ERROR(deps_.env->Rename(
         substitute->meta_->path(),
         volume->MetaPath(good.id, good.generation_stamp, ReplicaState::kFinalized)));
-    RETURN_IF_ERROR(kBetweenRenames.Hit());
+    RETURN_IF_ERROR(kBetweenReplaceRenames.Hit());
     RETURN_IF_ERROR(deps_.env->Rename(substitute->data_->path(),
                                       volume->BlockPath(good.id, ReplicaState::kFinalized)));
     RETURN_IF_ERROR(volume->folder_sync()->Sync(/*gained=*/folder, /*lost=*/volume->TmpDir()));

@@ -1,6 +1,6 @@
 // A good copy takes the place of a replica with bad bytes.
 #include "common/testing/test_seed.h"
-#include "datanode/storage/store_fixture.h"
+#include "datanode/storage/testing/store_fixture.h"
 
 namespace tusk::datanode {
 namespace {

@@ -2,7 +2,7 @@
 #include <thread>
 
 #include "common/base/bytes.h"
-#include "datanode/storage/store_fixture.h"
+#include "datanode/storage/testing/store_fixture.h"
 
 namespace tusk::datanode {
 namespace {

@@ -3,7 +3,7 @@
 #include <thread>
 
 #include "common/fault/fault_point.h"
-#include "datanode/storage/store_fixture.h"
+#include "datanode/storage/testing/store_fixture.h"
 
 namespace tusk::datanode {
 namespace {

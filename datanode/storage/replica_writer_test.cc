@@ -2,7 +2,7 @@
 
 #include "common/base/random.h"
 #include "common/testing/test_seed.h"
-#include "datanode/storage/store_fixture.h"
+#include "datanode/storage/testing/store_fixture.h"
 
 namespace tusk::datanode {
 namespace {

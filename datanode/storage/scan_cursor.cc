@@ -1,7 +1,8 @@
 #include "datanode/storage/scan_cursor.h"
 
-#include <charconv>
 #include <string_view>
+
+#include "common/base/text.h"
 
 namespace tusk::datanode {
 namespace {
@@ -19,11 +20,6 @@ std::optional<std::string_view> TakeLine(std::string_view* text, std::string_vie
   return value;
 }
 
-bool ParseWhole(std::string_view text, int64_t* out) {
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), *out);
-  return error == std::errc() && end == text.data() + text.size();
-}
-
 }  // namespace
 
 StatusOr<ScanCursor> LoadScanCursor(Env* env, const std::string& path) {
@@ -33,8 +29,8 @@ StatusOr<ScanCursor> LoadScanCursor(Env* env, const std::string& path) {
   const auto last = TakeLine(&rest, kLast);
   ScanCursor cursor;
   int64_t id = 0;
-  const bool good = pass && last && ParseWhole(*pass, &cursor.pass_began_ms) &&
-                    (last->empty() || *last == kEnd || ParseWhole(*last, &id));
+  const bool good = pass && last && ParseInto(*pass, &cursor.pass_began_ms) &&
+                    (last->empty() || *last == kEnd || ParseInto(*last, &id));
   if (!good) return DataLossError(path + " is damaged");
   cursor.at_end = *last == kEnd;
   if (!last->empty() && !cursor.at_end) cursor.last = BlockId(id);

@@ -1,8 +1,9 @@
 #include "datanode/storage/version_file.h"
 
-#include <charconv>
 #include <map>
 #include <vector>
+
+#include "common/base/text.h"
 
 namespace tusk::datanode {
 namespace {
@@ -26,11 +27,6 @@ std::map<std::string, std::string> ParseProperties(std::string_view text) {
   return properties;
 }
 
-bool ParseInt(const std::string& text, int32_t* out) {
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), *out);
-  return error == std::errc() && end == text.data() + text.size();
-}
-
 }  // namespace
 
 StatusOr<std::optional<StorageIdentity>> ReadVersionFile(Env* env, const std::string& dir) {
@@ -43,8 +39,8 @@ StatusOr<std::optional<StorageIdentity>> ReadVersionFile(Env* env, const std::st
   auto properties = ParseProperties(*text);
   int32_t layout = 0;
   StorageIdentity identity;
-  if (!ParseInt(properties["layoutVersion"], &layout) ||
-      !ParseInt(properties["namespaceID"], &identity.namespace_id)) {
+  if (!ParseInto(properties["layoutVersion"], &layout) ||
+      !ParseInto(properties["namespaceID"], &identity.namespace_id)) {
     return DataLossError(path +
                          " is damaged: no layoutVersion or namespaceID in it. Restore it "
                          "from a backup, or move the directory away to start with an empty one");

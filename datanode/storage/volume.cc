@@ -5,6 +5,7 @@
 
 #include "common/base/log.h"
 #include "common/base/random.h"
+#include "common/base/text.h"
 #include "common/io/epoch_file.h"
 #include "datanode/storage/meta_file.h"
 
@@ -21,9 +22,7 @@ constexpr std::array<std::pair<std::string_view, StorageType>, 6> kTypeNames = {
 }};
 
 StatusOr<StorageType> ParseStorageType(std::string_view name) {
-  std::string upper(name);
-  std::transform(upper.begin(), upper.end(), upper.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
+  const std::string upper = ToUpper(name);
   for (const auto& [known, type] : kTypeNames) {
     if (known == upper) return type;
   }

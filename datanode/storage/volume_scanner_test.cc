@@ -1,7 +1,7 @@
 #include "datanode/storage/volume_scanner.h"
 
 #include "common/testing/fake_clock.h"
-#include "datanode/storage/store_fixture.h"
+#include "datanode/storage/testing/store_fixture.h"
 
 namespace tusk::datanode {
 namespace {

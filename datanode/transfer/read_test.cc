@@ -8,7 +8,7 @@
 #include "common/net/fd_passing.h"
 #include "common/testing/eventually.h"
 #include "common/testing/test_seed.h"
-#include "datanode/transfer/transfer_fixture.h"
+#include "datanode/transfer/testing/transfer_fixture.h"
 
 namespace tusk::datanode {
 namespace {

@@ -5,7 +5,7 @@
 #include "common/fault/fault_point.h"
 #include "common/testing/eventually.h"
 #include "datanode/transfer/block_transfer.h"
-#include "datanode/transfer/transfer_fixture.h"
+#include "datanode/transfer/testing/transfer_fixture.h"
 
 namespace tusk::datanode {
 namespace {

@@ -3,9 +3,9 @@
 #include <xxhash.h>
 
 #include <cerrno>
-#include <charconv>
 #include <cmath>
 
+#include "common/base/text.h"
 #include "common/config/old_job_names.h"
 #include "mapreduce/api/cache_files.h"
 #include "mapreduce/api/job_lineage.h"
@@ -89,8 +89,7 @@ StatusOr<int> Job::Reducers() const {
   int count = reducers_;
   if (count < 0) {
     const std::string text = Option("mapreduce.job.reduces").value_or("1");
-    const auto parsed = std::from_chars(text.data(), text.data() + text.size(), count);
-    if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size() || count < 0) {
+    if (!ParseInto(text, &count) || count < 0) {
       return InvalidArgumentError("mapreduce.job.reduces=" + text + " is no number of reducers");
     }
   }

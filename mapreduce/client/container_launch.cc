@@ -1,18 +1,13 @@
 #include "mapreduce/client/container_launch.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "common/base/hex.h"
+#include "common/base/text.h"
 #include "common/security/credentials.h"
 
 namespace tusk::mapreduce {
 namespace {
-
-bool ParseNumber(std::string_view text, int64_t* out) {
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), *out);
-  return error == std::errc() && end == text.data() + text.size();
-}
 
 // Cuts the next field off; fields end at ';'.
 std::string_view NextField(std::string_view* rest) {
@@ -104,9 +99,9 @@ StatusOr<std::map<std::string, yarnlite::LocalResource>> DecodeResources(const s
     ASSIGN_OR_RETURN(resource.uri, FromBase64(NextField(&rest)));
     int64_t type = 0;
     int64_t visibility = 0;
-    if (!ParseNumber(NextField(&rest), &resource.size_bytes) ||
-        !ParseNumber(NextField(&rest), &resource.timestamp_ms) ||
-        !ParseNumber(NextField(&rest), &type) || !ParseNumber(NextField(&rest), &visibility)) {
+    if (!ParseInto(NextField(&rest), &resource.size_bytes) ||
+        !ParseInto(NextField(&rest), &resource.timestamp_ms) ||
+        !ParseInto(NextField(&rest), &type) || !ParseInto(NextField(&rest), &visibility)) {
       return InvalidArgumentError(std::string(kResourcesVariable) + " is damaged");
     }
     resource.type = static_cast<yarnlite::LocalResource::Type>(type);

@@ -11,6 +11,7 @@
 #include "client/path.h"
 #include "client/shared_directory.h"
 #include "common/base/clock.h"
+#include "common/base/path.h"
 #include "common/base/random.h"
 #include "common/config/mapred_keys.h"
 #include "common/process/child_process.h"
@@ -28,10 +29,6 @@ constexpr int64_t kKeptMs = 7 * 24 * kHourMs;
 constexpr char kReport[] = "report";
 constexpr char kOutput[] = "output";
 constexpr char kPrograms[] = "programs";
-
-std::string BaseName(const std::string& path) {
-  return std::filesystem::path(path).filename().string();
-}
 
 // The DFS takes no ':' in a name. A folder named by a hash keeps "a:b" apart from "a_b".
 std::string StoredName(std::string name) {

@@ -1,10 +1,9 @@
 #include "mapreduce/formats/file_input.h"
 
 #include <algorithm>
-#include <cctype>
-#include <charconv>
 #include <limits>
 
+#include "common/base/text.h"
 #include "common/config/job_keys.h"
 #include "mapreduce/formats/file_systems.h"
 
@@ -185,10 +184,8 @@ FileSplit FileSplit::WithHadoopsLines() const {
 
 int64_t MaxRecordBytes(TaskContext& task) {
   // Most of a streaming runner's memory is set aside for its programs, and is no part of the budget.
-  int32_t program_mb = 0;
-  if (const auto text = task.Option(keys::kStreamingChildMemoryMb.name)) {
-    std::from_chars(text->data(), text->data() + text->size(), program_mb);
-  }
+  const std::string text = task.Option(keys::kStreamingChildMemoryMb.name).value_or("");
+  const int32_t program_mb = ParseNumber<int32_t>(Trim(text)).value_or(0);
   const int64_t limit = std::max(task.memory().budget() / 4, (int64_t{program_mb} << 20) / 8);
   return std::clamp(limit, kLeastRecordLimit, kMostRecordLimit);
 }
@@ -206,9 +203,7 @@ std::optional<std::string> JobSetting(const TaskContext& task, const JobOptions&
 }
 
 bool IsTrue(const std::optional<std::string>& text, bool fallback) {
-  std::string word = text.value_or("");
-  std::erase_if(word, [](char c) { return std::isspace(static_cast<unsigned char>(c)) != 0; });
-  for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const std::string word = ToLower(Trim(text.value_or("")));
   return word == "true" || (fallback && word != "false");
 }
 
@@ -216,8 +211,7 @@ StatusOr<int64_t> SizeOption(const JobOptions& options, std::string_view key, in
   const auto text = options.Get(key);
   if (!text.has_value()) return fallback;
   int64_t value = 0;
-  const auto parsed = std::from_chars(text->data(), text->data() + text->size(), value);
-  if (parsed.ec != std::errc() || parsed.ptr != text->data() + text->size() || value < 0) {
+  if (!ParseInto(*text, &value) || value < 0) {
     return InvalidArgumentError(std::string(key) + "=" + *text + " is not a number of bytes");
   }
   return value;

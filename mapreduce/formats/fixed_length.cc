@@ -1,8 +1,9 @@
 #include "mapreduce/formats/fixed_length.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstring>
+
+#include "common/base/text.h"
 
 namespace tusk {
 namespace {
@@ -11,8 +12,7 @@ constexpr int64_t kBufferBytes = 1 << 20;
 
 StatusOr<int64_t> RecordLength(const mapreduce::JobOptions& options) {
   const std::string text = options.Get(FixedLengthInput::kRecordLength).value_or("0");
-  int64_t length = 0;
-  std::from_chars(text.data(), text.data() + text.size(), length);
+  const int64_t length = ParseNumber<int64_t>(Trim(text)).value_or(0);
   if (length < 1) {
     return InvalidArgumentError("Fixed record length " + text +
                                 " is invalid.  It should be set to a value greater than zero (" +

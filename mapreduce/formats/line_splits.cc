@@ -1,7 +1,6 @@
 #include "mapreduce/formats/line_splits.h"
 
-#include <charconv>
-
+#include "common/base/text.h"
 #include "common/io/codec.h"
 #include "mapreduce/formats/file_input.h"
 #include "mapreduce/formats/line_reader.h"
@@ -11,9 +10,9 @@ namespace {
 
 constexpr size_t kMostSplits = 100'000;
 
-Status SplitOneFile(FileSystem& fs, const FileEntry& file, int64_t lines_per_split,
-                    std::string encoding, const std::string& delimiter,
-                    std::vector<PartitionInput>* inputs) {
+Status SplitFileByLines(FileSystem& fs, const FileEntry& file, int64_t lines_per_split,
+                        std::string encoding, const std::string& delimiter,
+                        std::vector<PartitionInput>* inputs) {
   const int64_t length = file.status.length;
   const auto add = [&](int64_t begin, int64_t end) -> Status {
     if (inputs->size() == kMostSplits) {
@@ -54,8 +53,7 @@ StatusOr<std::vector<PartitionInput>> SplitLines(FileSystem& fs, const JobOption
                                                  const std::vector<std::string>& paths) {
   const std::string text = options.Get(kLinesPerMap).value_or("1");
   int64_t lines = 0;
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), lines);
-  if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size() || lines < 1) {
+  if (!ParseInto(text, &lines) || lines < 1) {
     return InvalidArgumentError(std::string(kLinesPerMap) + "=" + text +
                                 ": a number of at least 1 is expected");
   }
@@ -65,7 +63,7 @@ StatusOr<std::vector<PartitionInput>> SplitLines(FileSystem& fs, const JobOption
   std::vector<PartitionInput> inputs;
   for (const FileEntry& file : files) {
     if (file.status.length == 0) continue;
-    RETURN_IF_ERROR(SplitOneFile(fs, file, lines, encoding, delimiter, &inputs));
+    RETURN_IF_ERROR(SplitFileByLines(fs, file, lines, encoding, delimiter, &inputs));
   }
   return inputs;
 }

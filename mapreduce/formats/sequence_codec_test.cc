@@ -36,7 +36,7 @@ std::string FileOf(const Records& records, CompressionFormat codec, bool blocks)
   return file;
 }
 
-Status ReadSplit(std::string_view file, int64_t begin, int64_t end, Records* records) {
+Status ReadSequenceSplit(std::string_view file, int64_t begin, int64_t end, Records* records) {
   StringSource source(file);
   SequenceDecoder decoder;
   RETURN_IF_ERROR(decoder.ReadHeader(&source));
@@ -64,7 +64,7 @@ TEST(SequenceCodecTest, SplitsOfAnySizeGiveEachRecordOnce) {
       for (const int64_t size : {1, 97, 100'000}) {
         Records read;
         for (int64_t at = 0; at < std::ssize(file); at += size) {
-          ASSERT_OK(ReadSplit(file, at, at + size, &read));
+          ASSERT_OK(ReadSequenceSplit(file, at, at + size, &read));
         }
         EXPECT_EQ(read, records) << FormatName(codec) << " " << blocks << " " << size;
       }
@@ -77,7 +77,8 @@ TEST(SequenceCodecTest, AFileThatEndsWithinARecordIsCorrupt) {
     const std::string file = FileOf({{"key", "value"}}, kZlib, blocks);
     for (size_t missing = 1; missing < 20; ++missing) {
       Records read;
-      const Status status = ReadSplit(file.substr(0, file.size() - missing), 0, 1000, &read);
+      const Status status =
+          ReadSequenceSplit(file.substr(0, file.size() - missing), 0, 1000, &read);
       EXPECT_TRUE(status.message().starts_with("File is corrupt!")) << missing;
     }
   }
@@ -88,7 +89,7 @@ TEST(SequenceCodecTest, AValuePastTheLimitIsTooLargeAndNotCorrupt) {
     for (const bool blocks : {false, true}) {
       Records read;
       const std::string file = FileOf({{"key", std::string(2 << 20, 'x')}}, codec, blocks);
-      const Status status = ReadSplit(file, 0, std::ssize(file), &read);
+      const Status status = ReadSequenceSplit(file, 0, std::ssize(file), &read);
       EXPECT_THAT(status, HasCode(Code::kResourceExhausted));
       EXPECT_THAT(status, MessageContains("above the limit of 1 MB"));
     }

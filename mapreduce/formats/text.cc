@@ -1,8 +1,8 @@
 #include "mapreduce/formats/text.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "common/base/text.h"
 #include "mapreduce/formats/damaged_text.h"
 #include "mapreduce/formats/decoded_source.h"
 
@@ -29,8 +29,7 @@ StatusOr<TextInput::Reader::Settings> TextInput::Reader::Settings::Of(
   settings.encoding = mapreduce::NormalEncodingName(get(mapreduce::kInputEncoding));
   settings.delimiter = get(mapreduce::input_option::kRecordDelimiter);
   const std::string most = get(mapreduce::input_option::kMaxLineBytes);
-  const auto parsed = std::from_chars(most.data(), most.data() + most.size(), settings.max_bytes);
-  if (!most.empty() && (parsed.ec != std::errc() || parsed.ptr != most.data() + most.size())) {
+  if (!most.empty() && !ParseInto(most, &settings.max_bytes)) {
     return InvalidArgumentError(std::string(mapreduce::input_option::kMaxLineBytes) + "=" + most +
                                 " is not a number of bytes");
   }

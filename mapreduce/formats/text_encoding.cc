@@ -3,10 +3,11 @@
 #include <iconv.h>
 
 #include <algorithm>
-#include <cctype>
 #include <cerrno>
 #include <cstdint>
 #include <cstring>
+
+#include "common/base/text.h"
 
 namespace tusk::mapreduce {
 namespace {
@@ -84,8 +85,7 @@ size_t ApplyTextMark(std::string_view first_bytes, std::string* encoding) {
 }
 
 std::string NormalEncodingName(std::string_view name) {
-  std::string upper(name);
-  for (char& c : upper) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  std::string upper = ToUpper(name);
   if (upper.empty() || upper == "UTF8") return "UTF-8";
   // Without a mark iconv would take the machine's byte order, which is the one of Windows.
   if (upper == "UTF-16" || upper == "UTF16" || upper == "UNICODE") return "UTF-16LE";

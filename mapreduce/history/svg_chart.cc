@@ -14,8 +14,8 @@ namespace {
 constexpr const char* kColours[] = {"#0072b2", "#e69f00", "#009e73", "#d55e00",
                                     "#56b4e9", "#cc79a7", "#777777"};
 
-constexpr double kWidth = 860;
-constexpr double kLabelWidth = 190;
+constexpr double kChartWidth = 860;
+constexpr double kBarLabelWidth = 190;
 constexpr double kValueWidth = 90;
 constexpr double kRow = 30;
 constexpr double kLegendRow = 22;
@@ -39,15 +39,15 @@ std::string Text(double x, double y, const char* anchor, std::string_view text) 
          EscapeHtml(text) + "</text>\n";
 }
 
-std::string Box(double x, double y, double width, double height, const char* colour,
-                std::string_view tip) {
+std::string Rectangle(double x, double y, double width, double height, const char* colour,
+                      std::string_view tip) {
   return "<rect x=\"" + Number(x) + "\" y=\"" + Number(y) + "\" width=\"" + Number(width) +
          "\" height=\"" + Number(height) + "\" fill=\"" + colour + "\"><title>" + EscapeHtml(tip) +
          "</title></rect>\n";
 }
 
 std::string Open(double height, const std::string& title) {
-  return "<svg viewBox=\"0 0 " + Number(kWidth) + " " + Number(height) +
+  return "<svg viewBox=\"0 0 " + Number(kChartWidth) + " " + Number(height) +
          "\" role=\"img\" aria-label=\"" + EscapeHtml(title) + "\">\n";
 }
 
@@ -59,14 +59,14 @@ std::string Line(double x1, double y1, double x2, double y2, const char* css) {
 // Names with their colours, in rows below a chart; *y moves behind them.
 std::string Legend(const std::vector<std::string>& names, double* y) {
   std::string out;
-  double x = kLabelWidth;
+  double x = kBarLabelWidth;
   for (size_t i = 0; i < names.size(); ++i) {
     const double width = 34 + 7.5 * static_cast<double>(names[i].size());
-    if (x > kLabelWidth && x + width > kWidth) {
-      x = kLabelWidth;
+    if (x > kBarLabelWidth && x + width > kChartWidth) {
+      x = kBarLabelWidth;
       *y += kLegendRow;
     }
-    out += Box(x, *y - 10, 12, 12, Colour(i), names[i]);
+    out += Rectangle(x, *y - 10, 12, 12, Colour(i), names[i]);
     out += Text(x + 18, *y, "start", names[i]);
     x += width;
   }
@@ -114,9 +114,9 @@ class Scale {
   }
 
   double X(size_t index) const {
-    const double span = kWidth - kLabelWidth - kValueWidth;
-    if (count_ < 2) return kLabelWidth + span / 2;
-    return kLabelWidth + span * static_cast<double>(index) / static_cast<double>(count_ - 1);
+    const double span = kChartWidth - kBarLabelWidth - kValueWidth;
+    if (count_ < 2) return kBarLabelWidth + span / 2;
+    return kBarLabelWidth + span * static_cast<double>(index) / static_cast<double>(count_ - 1);
   }
   double Y(double value) const {
     double share = value / high_;
@@ -168,19 +168,19 @@ std::string Curve(const LineChart& chart, const LineChart::Series& series, const
 std::string RenderSvg(const BarChart& chart) {
   double longest = 0;
   for (const BarChart::Bar& bar : chart.bars) longest = std::max(longest, Total(bar));
-  const double per_unit = longest > 0 ? (kWidth - kLabelWidth - kValueWidth) / longest : 0;
+  const double per_unit = longest > 0 ? (kChartWidth - kBarLabelWidth - kValueWidth) / longest : 0;
   const std::vector<std::string> names = PartNames(chart);
   std::string body;
   double y = 8;
   for (const BarChart::Bar& bar : chart.bars) {
-    body += Text(kLabelWidth - 10, y + 15, "end", bar.label);
-    double x = kLabelWidth;
+    body += Text(kBarLabelWidth - 10, y + 15, "end", bar.label);
+    double x = kBarLabelWidth;
     for (const BarChart::Part& part : bar.parts) {
       if (part.value <= 0) continue;
       const auto index = std::ranges::find(names, part.name) - names.begin();
       const double width = part.value * per_unit;
-      body += Box(x, y, width, kRow - 8, Colour(static_cast<size_t>(index)),
-                  part.name + ": " + ValueText(chart.unit, part.value));
+      body += Rectangle(x, y, width, kRow - 8, Colour(static_cast<size_t>(index)),
+                        part.name + ": " + ValueText(chart.unit, part.value));
       x += width;
     }
     body += Text(x + 6, y + 15, "start", ValueText(chart.unit, Total(bar)));
@@ -197,14 +197,15 @@ std::string RenderSvg(const LineChart& chart) {
   const Scale scale(chart, kTop, kBottom);
   std::string body;
   for (const double mark : scale.Marks()) {
-    body += Line(kLabelWidth, scale.Y(mark), kWidth - kValueWidth, scale.Y(mark), "grid");
-    body += Text(kLabelWidth - 10, scale.Y(mark) + 4, "end", ValueText(chart.unit, mark));
+    body += Line(kBarLabelWidth, scale.Y(mark), kChartWidth - kValueWidth, scale.Y(mark), "grid");
+    body += Text(kBarLabelWidth - 10, scale.Y(mark) + 4, "end", ValueText(chart.unit, mark));
   }
   const size_t step = std::max<size_t>(1, (scale.count() + 19) / 20);
   for (size_t i = 0; i < scale.count(); i += step) {
     body += Text(scale.X(i), kBottom + 18, "middle", std::to_string(i + 1));
   }
-  body += Text((kLabelWidth + kWidth - kValueWidth) / 2, kBottom + 38, "middle", chart.x_label);
+  body +=
+      Text((kBarLabelWidth + kChartWidth - kValueWidth) / 2, kBottom + 38, "middle", chart.x_label);
   std::vector<std::string> names;
   for (size_t i = 0; i < chart.series.size(); ++i) {
     body += Curve(chart, chart.series[i], scale, Colour(i));

@@ -4,8 +4,9 @@
 #include <sys/socket.h>
 
 #include <cerrno>
-#include <charconv>
 #include <limits>
+
+#include "common/base/text.h"
 
 namespace tusk::mapreduce::python {
 namespace {
@@ -33,8 +34,7 @@ std::string Message::Text() {
 int64_t Message::Number() {
   const std::string text = Text();
   int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  damaged_ |= error != std::errc() || end != text.data() + text.size();
+  damaged_ |= !ParseInto(text, &number);
   return number;
 }
 

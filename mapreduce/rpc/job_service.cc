@@ -6,7 +6,7 @@
 namespace tusk::mapreduce {
 namespace {
 
-constexpr int64_t kOutputPiece = 1 << 20;
+constexpr int64_t kOutputReplyBytes = 1 << 20;
 
 }  // namespace
 
@@ -98,7 +98,7 @@ void JobService::Answer(const Held& held) const {
   news.version = driver_->log().version();  // before the rest: what changes meanwhile is told next
   news.status = driver_->Snapshot();
   news.output_from = held.output_from;
-  news.output = driver_->log().Output(&news.output_from, kOutputPiece);
+  news.output = driver_->log().Output(&news.output_from, kOutputReplyBytes);
   const int64_t told = news.output_from + static_cast<int64_t>(news.output.size());
   if (told < driver_->log().output_end()) news.version = 0;  // the rest is news, too
   ToProto(news, static_cast<proto::FollowResponseProto*>(held.call->response()));

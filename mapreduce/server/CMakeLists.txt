@@ -61,11 +61,9 @@ target_include_directories(libtusk INTERFACE $<BUILD_INTERFACE:${PROJECT_SOURCE_
 # With a RUNPATH, unlike an RPATH, the library that a job brings along goes before whatever lies at
 # the path of its build on a worker.
 target_link_options(libtusk INTERFACE $<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:LINKER:--enable-new-dtags>)
-foreach(part ${libtusk_parts})
-  target_link_libraries(libtusk PRIVATE -Wl,--whole-archive $<TARGET_FILE:${part}>
-                                        -Wl,--no-whole-archive)
-  add_dependencies(libtusk ${part})
-endforeach()
+list(TRANSFORM libtusk_parts REPLACE ".+" "$<TARGET_FILE:\\0>" OUTPUT_VARIABLE archives)
+# Several parts may be one merged library.
+target_link_libraries(libtusk PRIVATE -Wl,--whole-archive "$<REMOVE_DUPLICATES:${archives}>" -Wl,--no-whole-archive)
 # The parts again, for what they need in turn.
 target_link_libraries(libtusk PRIVATE ${libtusk_parts})
 if(TUSK_SANITIZE)

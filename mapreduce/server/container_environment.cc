@@ -4,13 +4,13 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <cstdlib>
 #include <fstream>
 #include <iterator>
 
 #include "common/base/bytes.h"
 #include "common/base/hex.h"
+#include "common/base/text.h"
 #include "common/config/hdfs_keys.h"
 #include "common/config/mapred_keys.h"
 #include "common/security/credentials.h"
@@ -19,17 +19,6 @@
 
 namespace tusk::mapreduce {
 namespace {
-
-std::vector<std::string> SplitCommas(const std::string& text) {
-  std::vector<std::string> parts;
-  size_t begin = 0;
-  while (begin <= text.size()) {
-    const size_t end = std::min(text.find(',', begin), text.size());
-    if (end > begin) parts.push_back(text.substr(begin, end - begin));
-    begin = end + 1;
-  }
-  return parts;
-}
 
 std::string OptionalVariable(const char* name) {
   const char* value = std::getenv(name);
@@ -67,8 +56,7 @@ StatusOr<std::string> RequiredVariable(const char* name) {
 StatusOr<int64_t> RequiredNumber(const char* name) {
   ASSIGN_OR_RETURN(const std::string text, RequiredVariable(name));
   int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) {
+  if (!ParseInto(text, &number)) {
     return InvalidArgumentError(std::string(name) + "=" + text + " is not a number");
   }
   return number;
@@ -80,13 +68,13 @@ StatusOr<ContainerEnvironment> ContainerEnvironment::Read() {
   ASSIGN_OR_RETURN(out.container, yarnlite::ContainerId::Parse(container));
   ASSIGN_OR_RETURN(out.host, RequiredVariable("NM_HOST"));
   ASSIGN_OR_RETURN(const std::string local, RequiredVariable("LOCAL_DIRS"));
-  out.local_directories = SplitCommas(local);
+  out.local_directories = SplitNonEmpty(local, ',');
   if (out.local_directories.empty()) return FailedPreconditionError("LOCAL_DIRS is empty");
   ASSIGN_OR_RETURN(out.user, CurrentUserName());
   ASSIGN_OR_RETURN(out.resources, ReadResources());
   ASSIGN_OR_RETURN(out.staging, RequiredVariable(kStagingVariable));
   out.job_name = OptionalVariable(kJobNameVariable);
-  const auto logs = SplitCommas(OptionalVariable("LOG_DIRS"));
+  const auto logs = SplitNonEmpty(OptionalVariable("LOG_DIRS"), ',');
   if (!logs.empty()) out.log_directory = logs.front();
   out.file_service_port = FileServicePort();
   ASSIGN_OR_RETURN(const Credentials credentials, ProcessCredentials());

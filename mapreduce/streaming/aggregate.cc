@@ -10,15 +10,15 @@
 #include <set>
 #include <vector>
 
+#include "common/base/text.h"
+
 namespace tusk::mapreduce {
 namespace {
 
 template <class T>
 StatusOr<T> Number(std::string_view text) {
-  T value{};
   const std::string_view digits = text.starts_with('+') ? text.substr(1) : text;
-  const auto parsed = std::from_chars(digits.data(), digits.data() + digits.size(), value);
-  if (parsed.ec == std::errc() && parsed.ptr == digits.data() + digits.size()) return value;
+  if (const std::optional<T> value = ParseNumber<T>(digits)) return *value;
   return InvalidArgumentError("-reducer aggregate: \"" + std::string(text) + "\" is no number");
 }
 

@@ -1,7 +1,8 @@
 #include "mapreduce/streaming/field_selection.h"
 
 #include <algorithm>
-#include <charconv>
+
+#include "common/base/text.h"
 
 namespace tusk::mapreduce {
 namespace {
@@ -16,8 +17,7 @@ std::string_view TakeField(std::string_view* text, std::string_view separator) {
 }
 
 bool ParseField(std::string_view text, size_t* field) {
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), *field);
-  return error == std::errc() && end == text.data() + text.size() && *field < kMostFields;
+  return ParseInto(text, field) && *field < kMostFields;
 }
 
 // Parses "0,2-4,7-". Returns false for anything else.

@@ -2,8 +2,9 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <utility>
+
+#include "common/base/text.h"
 
 namespace tusk::mapreduce {
 
@@ -93,8 +94,7 @@ std::optional<ReporterLine> ParseReporterLine(std::string_view line, std::string
   parsed.counter = std::string(line.substr(first + 1, last - first - 1));
   std::string_view amount = line.substr(last + 1);
   amount = amount.substr(0, amount.find_last_not_of(" \t\r") + 1);
-  const auto result = std::from_chars(amount.data(), amount.data() + amount.size(), parsed.amount);
-  if (result.ec != std::errc() || result.ptr != amount.data() + amount.size()) return std::nullopt;
+  if (!ParseInto(amount, &parsed.amount)) return std::nullopt;
   return parsed;
 }
 

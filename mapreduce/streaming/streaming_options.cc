@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
-#include <charconv>
 
+#include "common/base/text.h"
 #include "mapreduce/formats/file_input.h"
 #include "mapreduce/formats/sequence_file.h"
 #include "mapreduce/formats/text_encoding.h"
@@ -129,9 +129,7 @@ Status CheckNumbers(const JobOptions& options) {
   for (const auto& [key, least] : kNumbers) {
     const std::string text = options.Get(key).value_or("");
     if (text.empty()) continue;
-    int64_t value = 0;
-    const auto parsed = std::from_chars(text.data(), text.data() + text.size(), value);
-    if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size() || value < least) {
+    if (!ParseNumberWithin<int64_t>(text, least).has_value()) {
       return InvalidArgumentError(std::string(key) + "=" + text + ": a number of at least " +
                                   std::to_string(least) + " is expected");
     }
@@ -178,10 +176,7 @@ Status CheckOthers(const JobOptions& options) {
 }  // namespace
 
 int64_t NumberOption(const JobOptions& options, const char* key, int64_t fallback) {
-  const auto text = options.Get(key);
-  int64_t value = fallback;
-  if (text.has_value()) std::from_chars(text->data(), text->data() + text->size(), value);
-  return value;
+  return ParseNumber<int64_t>(options.Get(key).value_or("")).value_or(fallback);
 }
 
 bool IsIdentity(const std::string& command) {

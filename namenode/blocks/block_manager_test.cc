@@ -1,5 +1,5 @@
 // The pipeline's life, recovery, safe mode: what the namespace and writers see.
-#include "namenode/blocks/blocks_fixture.h"
+#include "namenode/blocks/testing/blocks_fixture.h"
 
 namespace tusk::namenode {
 namespace {

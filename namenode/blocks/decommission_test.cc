@@ -1,5 +1,5 @@
 // DataNodes that are emptied before they leave.
-#include "namenode/blocks/blocks_fixture.h"
+#include "namenode/blocks/testing/blocks_fixture.h"
 
 namespace tusk::namenode {
 namespace {

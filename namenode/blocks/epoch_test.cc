@@ -1,6 +1,6 @@
 // After another NameNode has written: nothing is deleted on the strength of replicas that it may
 // have had deleted.
-#include "namenode/blocks/blocks_fixture.h"
+#include "namenode/blocks/testing/blocks_fixture.h"
 
 namespace tusk::namenode {
 namespace {

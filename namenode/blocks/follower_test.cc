@@ -1,5 +1,5 @@
 // A NameNode that follows another's log: DataNodes tell it of replicas before it has their edits.
-#include "namenode/blocks/blocks_fixture.h"
+#include "namenode/blocks/testing/blocks_fixture.h"
 
 namespace tusk::namenode {
 namespace {

@@ -1,5 +1,5 @@
 // A namespace that is older than what DataNodes have.
-#include "namenode/blocks/blocks_fixture.h"
+#include "namenode/blocks/testing/blocks_fixture.h"
 
 namespace tusk::namenode {
 namespace {

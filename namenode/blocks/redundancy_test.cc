@@ -1,5 +1,5 @@
 // Re-replication, excess, corruption and full reports: what keeps blocks at their replication.
-#include "namenode/blocks/blocks_fixture.h"
+#include "namenode/blocks/testing/blocks_fixture.h"
 
 namespace tusk::namenode {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <map>
 
-#include "common/kv/memory_store.h"
+#include "common/kv/testing/memory_store.h"
 #include "common/testing/status_matchers.h"
-#include "namenode/edits/shared_store.h"
+#include "namenode/edits/testing/shared_store.h"
 
 namespace tusk::namenode {
 namespace {

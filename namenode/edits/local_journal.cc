@@ -1,10 +1,10 @@
 #include "namenode/edits/local_journal.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "common/base/log.h"
+#include "common/base/text.h"
 #include "common/fault/fault_point.h"
 #include "common/io/epoch_file.h"
 #include "common/io/frame_file.h"
@@ -31,10 +31,9 @@ bool ParseSegmentName(const std::string& name, TxId* first) {
     return false;
   }
   int64_t value = 0;
-  const char* end = name.data() + name.size();
-  const auto [rest, error] = std::from_chars(name.data() + kPrefix.size(), end, value);
+  if (!ParseInto(name.substr(kPrefix.size()), &value)) return false;
   *first = TxId(value);
-  return error == std::errc() && rest == end;
+  return true;
 }
 
 TxId Before(TxId txid) {

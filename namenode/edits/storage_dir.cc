@@ -1,9 +1,9 @@
 #include "namenode/edits/storage_dir.h"
 
-#include <charconv>
 #include <map>
 
 #include "common/base/random.h"
+#include "common/base/text.h"
 
 namespace tusk::namenode {
 namespace {
@@ -24,13 +24,6 @@ std::map<std::string, std::string, std::less<>> ParseProperties(std::string_view
   return properties;
 }
 
-template <typename T>
-bool ParseNumber(const std::string& text, T* out) {
-  const char* end = text.data() + text.size();
-  const auto [rest, error] = std::from_chars(text.data(), end, *out);
-  return error == std::errc() && rest == end && !text.empty();
-}
-
 }  // namespace
 
 std::string FormatVersion(const NamespaceInfo& info) {
@@ -46,10 +39,9 @@ StatusOr<NamespaceInfo> ParseVersion(std::string_view text, std::string_view whe
   info.cluster_id = properties["clusterID"];
   info.block_pool_id = properties["blockpoolID"];
   if (properties["storageType"] != "NAME_NODE" || info.cluster_id.empty() ||
-      info.block_pool_id.empty() ||
-      !ParseNumber(properties["layoutVersion"], &info.layout_version) ||
-      !ParseNumber(properties["namespaceID"], &info.namespace_id) ||
-      !ParseNumber(properties["cTime"], &info.creation_time_ms)) {
+      info.block_pool_id.empty() || !ParseInto(properties["layoutVersion"], &info.layout_version) ||
+      !ParseInto(properties["namespaceID"], &info.namespace_id) ||
+      !ParseInto(properties["cTime"], &info.creation_time_ms)) {
     return DataLossError(std::string(where) + " is not the VERSION file of a NameNode");
   }
   return info;

@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "namenode/ha/ha_fixture.h"
+#include "namenode/ha/testing/ha_fixture.h"
 
 namespace tusk::namenode {
 namespace {

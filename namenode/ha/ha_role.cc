@@ -14,7 +14,7 @@ PLANTED_BUG(kRunsLateCalls, "planted.runs_late_calls");
 PLANTED_BUG(kIgnoresOtherActive, "planted.ignores_other_active");
 
 constexpr int kAnswersBehindUs = 3;  // the active may hear later than we that an edit is durable
-constexpr Duration kLookInterval = std::chrono::milliseconds(50);
+constexpr Duration kRoleTickInterval = std::chrono::milliseconds(50);
 
 Status Refusal(const std::string& why) {
   return FailedPreconditionError(why, Reason::kServiceFailed);
@@ -55,7 +55,7 @@ void HaRole::Start() {
   loaded_ = deps_.namesystem->last_txid();
   HearOfActive(0);
   follower_.Start();
-  timer_ = deps_.timer->Every(kLookInterval, [this] {
+  timer_ = deps_.timer->Every(kRoleTickInterval, [this] {
     late_.Tick(deps_.clock->Now());
     deps_.executor->Post(guard_.Wrap([this] { Look(); }));
   });

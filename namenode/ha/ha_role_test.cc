@@ -1,7 +1,7 @@
 // Two NameNodes on one log: following, taking turns, being shut out.
 #include "namenode/ha/ha_role.h"
 
-#include "namenode/ha/ha_fixture.h"
+#include "namenode/ha/testing/ha_fixture.h"
 
 namespace tusk::namenode {
 namespace {

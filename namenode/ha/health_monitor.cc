@@ -13,7 +13,7 @@ constexpr Duration kUsualDelay = std::chrono::seconds(3);
 // A NameNode that starts has edits to read and reports to wait for.
 constexpr Duration kNotReadyDelay = std::chrono::seconds(10);
 // A journal lags from here on, until it is back within half of it.
-constexpr Duration kLagLimit = std::chrono::seconds(5);
+constexpr Duration kHealthyLagLimit = std::chrono::seconds(5);
 constexpr size_t kMostMissed = 64;
 
 std::string SubjectOf(const JournalStatus& journal) {
@@ -121,8 +121,8 @@ void HealthMonitor::CheckJournals(std::vector<Trouble>* present) {
     if (journal.committed > noted && missed.size() < kMostMissed) {
       missed.emplace_back(now, journal.committed);
     }
-    lagging =
-        !missed.empty() && now - missed.front().first >= (lagging ? kLagLimit / 2 : kLagLimit);
+    lagging = !missed.empty() &&
+              now - missed.front().first >= (lagging ? kHealthyLagLimit / 2 : kHealthyLagLimit);
     if (auto trouble = JournalTrouble(journal, lagging)) present->push_back(*std::move(trouble));
   }
 }

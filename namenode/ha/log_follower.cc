@@ -10,7 +10,7 @@
 namespace tusk::namenode {
 namespace {
 
-constexpr Duration kLookInterval = std::chrono::milliseconds(10);
+constexpr Duration kTailInterval = std::chrono::milliseconds(10);
 constexpr Duration kLongestPause = std::chrono::milliseconds(80);  // while nothing is logged
 constexpr Duration kRetryPause = std::chrono::seconds(1);
 constexpr Duration kCurrent = std::chrono::milliseconds(500);
@@ -29,7 +29,7 @@ void LogFollower::Start() {
     running_ = true;
     end_reached_ = false;
     if (!std::exchange(ticks_, true))
-      timer_ = deps_.timer->Every(kLookInterval, [this] { Look(); });
+      timer_ = deps_.timer->Every(kTailInterval, [this] { Look(); });
   }
   Look();
 }
@@ -134,7 +134,7 @@ void LogFollower::Take(const StatusOr<LoggedEdits>& edits) {
       lags_from_ = at_end ? TimePoint::max() : std::min(lags_from_, deps_.clock->Now() + kLagLimit);
     first_error = !std::exchange(unreachable_, !edits.ok()) && !edits.ok();
     // Edits gather until the next look: a read for each batch would cost as much as writing it.
-    pause_ = at_end && edits->empty() ? std::min(2 * pause_, kLongestPause) : kLookInterval / 2;
+    pause_ = at_end && edits->empty() ? std::min(2 * pause_, kLongestPause) : kTailInterval / 2;
     if (!edits.ok()) pause_ = kRetryPause;
     next_try_ = deps_.clock->Now() + (edits.ok() && !at_end ? Duration(0) : pause_);
   }

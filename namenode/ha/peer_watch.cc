@@ -9,14 +9,14 @@
 namespace tusk::namenode {
 namespace {
 
-constexpr Duration kLookInterval = std::chrono::seconds(1);
+constexpr Duration kPeerPollInterval = std::chrono::seconds(1);
 constexpr int kAnswersBeforeHandOver = 6;
 
 }  // namespace
 
 void PeerWatch::Start() {
   const auto look = [this] { deps_.executor->Post(guard_.Wrap([this] { Look(); })); };
-  timer_ = deps_.timer->Every(kLookInterval, look);
+  timer_ = deps_.timer->Every(kPeerPollInterval, look);
   look();
 }
 

@@ -1,6 +1,6 @@
 #include "namenode/ha/peer_watch.h"
 
-#include "namenode/ha/ha_fixture.h"
+#include "namenode/ha/testing/ha_fixture.h"
 #include "proto/tusk/edits.pb.h"
 
 namespace tusk::namenode {

@@ -8,14 +8,14 @@
 namespace tusk::namenode {
 namespace {
 
-constexpr Duration kLookInterval = std::chrono::milliseconds(50);
+constexpr Duration kExpiryInterval = std::chrono::milliseconds(50);
 
 }  // namespace
 
 StandbyCalls::StandbyCalls(std::function<RoleState()> role, AskOthers ask, const Clock* clock,
                            Timer* timer, Executor* executor)
     : role_(std::move(role)), ask_(std::move(ask)), clock_(clock), executor_(executor) {
-  timer_ = timer->Every(kLookInterval, [this] {
+  timer_ = timer->Every(kExpiryInterval, [this] {
     Refuse(0);
     Look();
   });

@@ -1,11 +1,11 @@
 #include "namenode/journal/journal_log.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "common/base/check.h"
 #include "common/base/log.h"
+#include "common/base/text.h"
 #include "common/fault/fault_point.h"
 #include "common/fault/planted_bug.h"
 
@@ -30,16 +30,11 @@ std::string SegmentName(const EditPosition& before) {
          Digits(before.epoch);
 }
 
-bool ParseDigits(std::string_view text, uint64_t* out) {
-  const auto [rest, error] = std::from_chars(text.data(), text.data() + text.size(), *out);
-  return error == std::errc() && rest == text.data() + text.size();
-}
-
 bool ParseSegmentName(std::string_view name, EditPosition* before) {
   if (name.size() != kPrefix.size() + 2 * kDigits + 1 || !name.starts_with(kPrefix)) return false;
   uint64_t first = 0;
-  if (!ParseDigits(name.substr(kPrefix.size(), kDigits), &first) || first == 0 ||
-      !ParseDigits(name.substr(kPrefix.size() + kDigits + 1), &before->epoch)) {
+  if (!ParseInto(name.substr(kPrefix.size(), kDigits), &first) || first == 0 ||
+      !ParseInto(name.substr(kPrefix.size() + kDigits + 1), &before->epoch)) {
     return false;
   }
   before->txid = TxId(static_cast<int64_t>(first) - 1);

@@ -15,7 +15,7 @@ namespace {
 using Kind = JournalRequest::Kind;
 using std::chrono::seconds;
 
-std::string Frames(int64_t first, int64_t last, uint64_t epoch) {
+std::string EditFrames(int64_t first, int64_t last, uint64_t epoch) {
   std::string frames;
   for (int64_t txid = first; txid <= last; ++txid) {
     AppendFrame({.number = static_cast<uint64_t>(txid), .epoch = epoch, .payload = "edit"},
@@ -56,7 +56,7 @@ class JournalNodeTest : public testing::Test {
                 .epoch = epoch,
                 .process = process,
                 .before = {TxId(first - 1), epoch},
-                .frames = Frames(first, last, epoch)});
+                .frames = EditFrames(first, last, epoch)});
   }
   JournalVerdict Release(uint64_t epoch, const std::string& process) {
     return Ask({.kind = Kind::kRelease, .epoch = epoch, .process = process});
@@ -186,7 +186,7 @@ TEST_F(JournalNodeTest, OnlyCommittedEditsAreShownToThoseWhoFollow) {
   Promise(1, "a");
   Append(1, "a", 1, 5);
   EXPECT_EQ(node_->Read({.cluster_id = "CID-1"})->frames, "");
-  EXPECT_EQ(node_->Read({.cluster_id = "CID-1", .known = TxId(2)})->frames, Frames(1, 2, 1));
+  EXPECT_EQ(node_->Read({.cluster_id = "CID-1", .known = TxId(2)})->frames, EditFrames(1, 2, 1));
 }
 
 TEST_F(JournalNodeTest, ADamagedRecordStopsTheStartWithWhatToDo) {

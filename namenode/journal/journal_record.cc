@@ -1,9 +1,9 @@
 #include "namenode/journal/journal_record.h"
 
-#include <charconv>
 #include <cstdio>
 #include <utility>
 
+#include "common/base/text.h"
 #include "common/io/checksum.h"
 
 namespace tusk::namenode {
@@ -33,10 +33,7 @@ bool TakeText(std::string_view* text, std::string_view key, std::string* out) {
 
 bool TakeNumber(std::string_view* text, std::string_view key, uint64_t* out) {
   std::string_view value;
-  if (!TakeLine(text, key, &value)) return false;
-  const char* const end = value.data() + value.size();
-  const auto [rest, error] = std::from_chars(value.data(), end, *out);
-  return error == std::errc() && rest == end;
+  return TakeLine(text, key, &value) && ParseInto(value, out);
 }
 
 bool TakeMembership(std::string_view* text, Membership* out) {

@@ -12,7 +12,7 @@ namespace {
 // a detour over a peer.
 constexpr int64_t kNearbyEdits = 1000;
 
-TxId After(TxId txid) {
+TxId NextTxId(TxId txid) {
   return TxId(txid.value() + 1);
 }
 
@@ -61,7 +61,7 @@ void QuorumJournal::Recover(TxId known, std::function<void(StatusOr<TxId>)> done
         from = committed_ = best->committed;
         for (const TxId theirs : commits) {
           committed_ = std::max(committed_, theirs);
-          if (theirs < from && After(theirs) >= best->first &&
+          if (theirs < from && NextTxId(theirs) >= best->first &&
               theirs.value() + kNearbyEdits >= best->committed.value()) {
             from = theirs;
           }
@@ -132,7 +132,7 @@ void QuorumJournal::OnTail(int64_t turn, size_t i, const StatusOr<JournalEdits>&
 // Everything that may count is in the window. Our first record makes it count.
 void QuorumJournal::OpenLocked(Outbox* out) {
   log_ = Log::kOpen;
-  first_ = After(window_.last().txid);
+  first_ = NextTxId(window_.last().txid);
   std::string frame;
   AppendFrame({.number = static_cast<uint64_t>(first_.value()),
                .epoch = election_.epoch(),

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "common/base/log.h"
+#include "common/base/text.h"
 #include "common/io/env.h"
 
 namespace tusk::namenode {
@@ -13,12 +14,6 @@ namespace {
 
 constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 constexpr size_t kLongestName = 255;
-
-std::string Lower(std::string text) {
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return text;
-}
 
 bool IsName(const std::string& host) {
   const auto is_alnum = [](unsigned char c) { return std::isalnum(c) != 0; };
@@ -74,7 +69,7 @@ HostList::HostList(const std::vector<std::string>& entries, const std::string& s
                    const LookUp& look_up) {
   for (const std::string& entry : entries) {
     const HostPort host = ParseEntry(entry).value_or(HostPort{entry, 0});
-    entries_.emplace(Lower(host.host), host.port);
+    entries_.emplace(ToLower(host.host), host.port);
     const auto addresses = look_up(host);
     const bool found = addresses.ok() && !addresses->empty();
     hosts_.push_back({.ip_addr = found ? addresses->front().host() : host.host,
@@ -90,7 +85,7 @@ HostList::HostList(const std::vector<std::string>& entries, const std::string& s
 }
 
 bool HostList::Names(const DatanodeId& datanode) const {
-  for (const std::string& host : {datanode.ip_addr, Lower(datanode.host_name)}) {
+  for (const std::string& host : {datanode.ip_addr, ToLower(datanode.host_name)}) {
     if (entries_.count({host, 0}) != 0 || entries_.count({host, datanode.xfer_port}) != 0) {
       return true;
     }

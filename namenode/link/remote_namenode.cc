@@ -12,7 +12,7 @@ namespace {
 constexpr char kReadImage[] = "/tusk.NamenodeLink/ReadImage";
 constexpr char kStanding[] = "/tusk.NamenodeLink/Standing";
 constexpr char kBeginAgain[] = "/tusk.NamenodeLink/BeginAgain";
-constexpr Duration kLimit = std::chrono::seconds(10);
+constexpr Duration kCallTimeout = std::chrono::seconds(10);
 constexpr Duration kImageLimit = std::chrono::minutes(10);  // to write a large one, or to load it
 constexpr Duration kPause = std::chrono::milliseconds(100);
 
@@ -87,14 +87,14 @@ RemoteNamenode::RemoteNamenode(const HostPort& namenode, ClusterSecret secret, c
                executor) {}
 
 void RemoteNamenode::Ask(std::function<void(StatusOr<Standing>)> done) {
-  channel_.Call(kStanding, "", kLimit,
+  channel_.Call(kStanding, "", kCallTimeout,
                 [done = std::move(done)](const StatusOr<std::string>& answer) {
                   done(UnpackStanding(answer));
                 });
 }
 
 StatusOr<Standing> RemoteNamenode::AskAndWait() {
-  return UnpackStanding(channel_.CallAndWait(kStanding, "", kLimit));
+  return UnpackStanding(channel_.CallAndWait(kStanding, "", kCallTimeout));
 }
 
 Status RemoteNamenode::BeginAgainAt(TxId txid) {
@@ -116,7 +116,7 @@ StatusOr<RemoteNamenode::Part> RemoteNamenode::Read(const std::string& after) {
   proto::ReadImageRequest request;
   request.set_after(after);
   ASSIGN_OR_RETURN(const std::string bytes, PackMessage(request));
-  ASSIGN_OR_RETURN(const std::string answer, channel_.CallAndWait(kReadImage, bytes, kLimit));
+  ASSIGN_OR_RETURN(const std::string answer, channel_.CallAndWait(kReadImage, bytes, kCallTimeout));
   proto::ReadImageResponse response;
   RETURN_IF_ERROR(UnpackMessage(answer, &response));
   Part part{.version = response.version()};

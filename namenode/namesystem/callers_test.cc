@@ -1,7 +1,7 @@
 // What callers say is checked against file, lease and state: nothing wrong is believed, logged or
 // deadly, and a log that holds such an edit from before still starts.
 #include "namenode/namesystem/arguments.h"
-#include "namenode/namesystem/namesystem_fixture.h"
+#include "namenode/namesystem/testing/namesystem_fixture.h"
 #include "proto/tusk/edits.pb.h"
 
 namespace tusk::namenode {

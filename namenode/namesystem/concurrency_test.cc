@@ -5,7 +5,7 @@
 #include "common/concurrent/thread_pool.h"
 #include "common/testing/eventually.h"
 #include "common/testing/temp_dir.h"
-#include "namenode/namesystem/namesystem_fixture.h"
+#include "namenode/namesystem/testing/namesystem_fixture.h"
 
 namespace tusk::namenode {
 namespace {

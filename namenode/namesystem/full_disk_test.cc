@@ -1,6 +1,6 @@
 // The NameNode's disk fills up, at any moment, and has room again: nothing that was answered is
 // lost, reads go on, and the next checkpoint succeeds. The image is a LevelDB on the same disk.
-#include "namenode/namesystem/namesystem_fixture.h"
+#include "namenode/namesystem/testing/namesystem_fixture.h"
 
 namespace tusk::namenode {
 namespace {

@@ -1,5 +1,5 @@
 // Names, attributes and permissions: what each call answers and says.
-#include "namenode/namesystem/namesystem_fixture.h"
+#include "namenode/namesystem/testing/namesystem_fixture.h"
 
 namespace tusk::namenode {
 namespace {

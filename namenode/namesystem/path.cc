@@ -1,7 +1,6 @@
 #include "namenode/namesystem/path.h"
 
-#include <charconv>
-
+#include "common/base/text.h"
 #include "namenode/namesystem/arguments.h"
 
 namespace tusk::namenode {
@@ -39,9 +38,7 @@ StatusOr<ParsedPath> ParsePath(std::string_view path) {
       return NotFoundError("File does not exist: " + std::string(path), Reason::kFileNotFound);
     }
     int64_t id = 0;
-    const std::string& text = names[2];
-    const auto [rest, error] = std::from_chars(text.data(), text.data() + text.size(), id);
-    if (error != std::errc() || rest != text.data() + text.size()) {
+    if (!ParseInto(names[2], &id)) {
       return NotFoundError("File does not exist: " + std::string(path), Reason::kFileNotFound);
     }
     parsed.base = InodeId(id);

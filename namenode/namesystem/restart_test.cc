@@ -1,7 +1,7 @@
 // Restarts: replay, checkpoints cut while the namespace changes, kills at every point.
 #include "common/base/random.h"
 #include "common/fault/fault_point.h"
-#include "namenode/namesystem/namesystem_fixture.h"
+#include "namenode/namesystem/testing/namesystem_fixture.h"
 #include "proto/tusk/edits.pb.h"
 
 namespace tusk::namenode {

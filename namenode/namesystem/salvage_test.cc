@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "namenode/namesystem/image_salvage.h"
-#include "namenode/namesystem/namesystem_fixture.h"
+#include "namenode/namesystem/testing/namesystem_fixture.h"
 #include "proto/tusk/image.pb.h"
 
 namespace tusk::namenode {

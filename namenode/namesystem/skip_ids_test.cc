@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "namenode/namesystem/namesystem_fixture.h"
+#include "namenode/namesystem/testing/namesystem_fixture.h"
 
 namespace tusk::namenode {
 namespace {

@@ -1,5 +1,5 @@
 // Lease recoveries whose DataNodes are away.
-#include "namenode/namesystem/namesystem_fixture.h"
+#include "namenode/namesystem/testing/namesystem_fixture.h"
 #include "proto/tusk/edits.pb.h"
 
 namespace tusk::namenode {

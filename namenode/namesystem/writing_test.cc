@@ -1,5 +1,5 @@
 // Writers: blocks, held calls, pipelines, leases and their recovery, retries.
-#include "namenode/namesystem/namesystem_fixture.h"
+#include "namenode/namesystem/testing/namesystem_fixture.h"
 
 namespace tusk::namenode {
 namespace {

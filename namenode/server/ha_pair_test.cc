@@ -15,8 +15,8 @@
 #include "common/testing/eventually.h"
 #include "common/testing/status_matchers.h"
 #include "common/testing/temp_dir.h"
-#include "namenode/edits/memory_journal.h"
 #include "namenode/edits/storage_dir.h"
+#include "namenode/edits/testing/memory_journal.h"
 #include "namenode/server/bootstrap_standby.h"
 #include "namenode/server/namenode_server.h"
 

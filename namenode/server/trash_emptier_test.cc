@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "common/protocol/trash.h"
-#include "namenode/namesystem/namesystem_fixture.h"
+#include "namenode/namesystem/testing/namesystem_fixture.h"
 
 namespace tusk::namenode {
 namespace {

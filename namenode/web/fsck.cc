@@ -18,7 +18,7 @@ namespace {
 constexpr int kEntriesPerPiece = 500;
 
 // "100.0", "33.333332": a Java float as text.
-std::string Percent(int64_t part, int64_t whole) {
+std::string FsckPercent(int64_t part, int64_t whole) {
   if (whole == 0) return "";
   const float value = static_cast<float>(part * 100) / static_cast<float>(whole);
   const bool integral = std::floor(value) == value;
@@ -324,7 +324,7 @@ class Fsck {
     std::string text = "\n  ********************************";
     if (totals_.under_minimum > 0) {
       text += fmt::format("\n  UNDER MIN REPL'D BLOCKS:\t{}{}", totals_.under_minimum,
-                          Percent(totals_.under_minimum, totals_.blocks));
+                          FsckPercent(totals_.under_minimum, totals_.blocks));
       text += fmt::format("\n  MINIMAL BLOCK REPLICATION:\t{}",
                           view_.blocks->options().min_replication);
     }
@@ -363,18 +363,19 @@ class Fsck {
     }
     text += Damage();
     text += fmt::format("\n Minimally replicated blocks:\t{}{}", t.minimal,
-                        Percent(t.minimal, t.blocks));
-    text += fmt::format("\n Over-replicated blocks:\t{}{}", t.over, Percent(t.over, t.blocks));
-    text += fmt::format("\n Under-replicated blocks:\t{}{}", t.under, Percent(t.under, t.blocks));
+                        FsckPercent(t.minimal, t.blocks));
+    text += fmt::format("\n Over-replicated blocks:\t{}{}", t.over, FsckPercent(t.over, t.blocks));
+    text +=
+        fmt::format("\n Under-replicated blocks:\t{}{}", t.under, FsckPercent(t.under, t.blocks));
     text += fmt::format("\n Mis-replicated blocks:\t\t{}{}", t.misplaced,
-                        Percent(t.misplaced, t.blocks));
+                        FsckPercent(t.misplaced, t.blocks));
     text += fmt::format("\n Default replication factor:\t{}",
                         view_.namesystem->GetServerDefaults().replication);
     text += "\n Average block replication:\t" + Average(t.replicas, t.blocks);
     text += fmt::format("\n Missing blocks:\t\t{}\n Corrupt blocks:\t\t{}", t.missing_blocks,
                         t.corrupt_blocks);
     text += fmt::format("\n Missing replicas:\t\t{}{}", t.missing_replicas,
-                        Percent(t.missing_replicas, t.expected_replicas));
+                        FsckPercent(t.missing_replicas, t.expected_replicas));
     if (t.decommissioned > 0) {
       text += fmt::format("\n DecommissionedReplicas:\t{}", t.decommissioned);
     }

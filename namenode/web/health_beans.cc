@@ -12,7 +12,7 @@ namespace {
 using JournalHealth = HealthMonitor::JournalHealth;
 using Kind = Trouble::Kind;
 
-constexpr char kService[] = "NameNode";
+constexpr char kHealthService[] = "NameNode";
 
 // "host:port,host:port" of the JournalNodes that have told where their metrics are.
 std::string JournalPages(const HealthMonitor& health) {
@@ -29,7 +29,7 @@ std::string JournalPages(const HealthMonitor& health) {
 
 MetricsBean AddSummary(const HealthMonitor* health, MetricsRegistry* registry) {
   const TroubleLog* const troubles = &health->troubles();
-  MetricsBean bean = registry->AddBean(kService, "NameserviceHealth");
+  MetricsBean bean = registry->AddBean(kHealthService, "NameserviceHealth");
   bean.AddGauge("NumTroubles", "JournalNodes and NameNodes that need the operator",
                 [troubles] { return troubles->Told().size(); });
   bean.AddGauge(
@@ -56,7 +56,7 @@ MetricsBean AddSummary(const HealthMonitor* health, MetricsRegistry* registry) {
 MetricsBean AddChannel(const HealthMonitor* health, size_t i, MetricsRegistry* registry) {
   std::string name = health->Journals()[i].status.name;
   std::ranges::replace(name, ':', '-');
-  MetricsBean bean = registry->AddBean(kService, "IPCLoggerChannel-" + name);
+  MetricsBean bean = registry->AddBean(kHealthService, "IPCLoggerChannel-" + name);
   bean.AddText("tag.IsOutOfSync",
                [=] { return std::string(health->Journals()[i].in_trouble ? "true" : "false"); });
   bean.AddGauge("OutOfSync", "1 while this JournalNode is in trouble",

@@ -8,7 +8,7 @@
 #include "common/fault/fault_point.h"
 #include "common/io/frame_file.h"
 #include "namenode/edits/storage_dir.h"
-#include "namenode/namesystem/namesystem_fixture.h"
+#include "namenode/namesystem/testing/namesystem_fixture.h"
 #include "proto/tusk/image.pb.h"
 #include "tests/durability/namesystem_test_peer.h"
 

@@ -1,7 +1,7 @@
 // Two NameNodes on one log that change roles, in order and by force, while two users work at whichever
 // is active: each time the new active knows all that the old one has answered.
 #include "common/base/random.h"
-#include "namenode/ha/ha_fixture.h"
+#include "namenode/ha/testing/ha_fixture.h"
 #include "tests/durability/namesystem_test_peer.h"
 #include "tests/durability/two_users.h"
 

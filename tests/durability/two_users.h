@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "namenode/namesystem/namesystem_fixture.h"
+#include "namenode/namesystem/testing/namesystem_fixture.h"
 
 namespace tusk::namenode {
 

@@ -9,7 +9,7 @@ using Maybe = std::optional<std::string>;
 using mapreduce::StorageLevel;
 namespace counter = mapreduce::counter;
 
-constexpr auto kConcatenate = [](const std::string& a, const std::string& b) { return a + b; };
+constexpr auto kAppend = [](const std::string& a, const std::string& b) { return a + b; };
 
 // A side is a Maybe where it may be missing.
 template <class L = std::string, class R = std::string>
@@ -93,8 +93,7 @@ TEST(RddPartitioningTest, SidesPartitionedAlikeJoinAndReduceWithoutAShuffle) {
     EXPECT_EQ(ShufflesIn(joined.ToDebugString()), 2);
     EXPECT_NE(joined.ToDebugString().find("[partitioner: hash]"), std::string::npos);
     EXPECT_TRUE(SameInAnyOrder(t.Records(joined), JoinModel(t.left_pairs, t.right_pairs)));
-    EXPECT_TRUE(
-        SameInAnyOrder(t.Records(left.ReduceByKey(kConcatenate)), Concatenated(t.left_pairs)));
+    EXPECT_TRUE(SameInAnyOrder(t.Records(left.ReduceByKey(kAppend)), Concatenated(t.left_pairs)));
     EXPECT_EQ(t.Counter(counter::kShuffleBytesWritten), 0);
     EXPECT_EQ(t.Counter(counter::kSpilledBytes) > 0, t.local.options().memory_bytes < 1 << 20);
   });
@@ -103,7 +102,7 @@ TEST(RddPartitioningTest, SidesPartitionedAlikeJoinAndReduceWithoutAShuffle) {
 TEST(RddPartitioningTest, TheLeastAndTheGreatestNumberAreKeysLikeAnyOther) {
   Trial t;
   const Pairs pairs = {{INT64_MIN, "a"}, {INT64_MAX, "b"}, {0, "c"}, {INT64_MIN, "d"}};
-  EXPECT_TRUE(Same(t.Records(t.Source(pairs, 1).ReduceByKey(kConcatenate)), Concatenated(pairs)));
+  EXPECT_TRUE(Same(t.Records(t.Source(pairs, 1).ReduceByKey(kAppend)), Concatenated(pairs)));
 }
 
 TEST(RddPartitioningTest, OnlyASideThatIsPartitionedOtherwiseIsShuffled) {

@@ -7,7 +7,7 @@
 #include "common/base/bytes.h"
 #include "common/base/check.h"
 #include "common/net/socket.h"
-#include "datanode/storage/store_fixture.h"
+#include "datanode/storage/testing/store_fixture.h"
 #include "datanode/transfer/xceiver.h"
 #include "tests/fuzz/fuzz_target.h"
 

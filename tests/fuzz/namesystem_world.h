@@ -4,7 +4,7 @@
 #include <string>
 
 #include "common/base/check.h"
-#include "namenode/namesystem/namesystem_fixture.h"
+#include "namenode/namesystem/testing/namesystem_fixture.h"
 
 namespace tusk::fuzz {
 

@@ -2,7 +2,7 @@
 // files, VERSION, the index. A start answers with an error or takes only replicas that can be read.
 #include "common/base/bytes.h"
 #include "common/base/check.h"
-#include "datanode/storage/store_fixture.h"
+#include "datanode/storage/testing/store_fixture.h"
 #include "tests/fuzz/fuzz_target.h"
 
 namespace tusk::fuzz {

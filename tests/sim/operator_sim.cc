@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "common/io/checksum.h"
-#include "namenode/edits/shared_store.h"
+#include "namenode/edits/testing/shared_store.h"
 #include "namenode/ha/new_log.h"
 #include "namenode/journal/quorum_admin.h"
 #include "namenode/namesystem/image_salvage.h"
@@ -22,12 +22,13 @@ using namenode::JournalPeer;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-constexpr int kNamenodes = 2;
-constexpr int kDatanodes = 3;
-constexpr int kClients = 2;
-constexpr int kFirstDatanode = kJournals + kNamenodes;
-constexpr int kFirstSpare = kFirstDatanode + kDatanodes;  // JournalNodes that are empty and unused
-constexpr int kFirstClient = kFirstSpare + kJournals;
+constexpr int kOperatedNamenodes = 2;
+constexpr int kOperatedDatanodes = 3;
+constexpr int kOperatedClients = 2;
+constexpr int kFirstOperatedDatanode = kJournals + kOperatedNamenodes;
+constexpr int kFirstSpare =
+    kFirstOperatedDatanode + kOperatedDatanodes;  // JournalNodes that are empty and unused
+constexpr int kFirstOperatedClient = kFirstSpare + kJournals;
 constexpr int kTasks = 4;  // of the operator, in each seed
 
 using Journals = std::vector<std::unique_ptr<SimJournal>>;
@@ -90,22 +91,22 @@ void PutBack(const Files& files, SimJournal* journal) {
 
 class OperatorRun final : public SimRun {
  public:
-  OperatorRun(uint64_t seed, bool tell) : SimRun(seed, kFirstClient, tell) {
+  OperatorRun(uint64_t seed, bool tell) : SimRun(seed, kFirstOperatedClient, tell) {
     witness_.Dismiss();
     // Their clocks agree: that block ids are never given out twice rests on the time of day.
-    for (int i = kJournals; i < kFirstDatanode; ++i) {
+    for (int i = kJournals; i < kFirstOperatedDatanode; ++i) {
       namenodes_.push_back(std::make_unique<SimNamenode>(this, i, 1.0, [](auto&&...) {}));
       pair_.push_back(namenodes_.back().get());
     }
     pair_[0]->SetOther(pair_[1]);
     pair_[1]->SetOther(pair_[0]);
-    for (int i = kFirstDatanode; i < kFirstSpare; ++i) {
+    for (int i = kFirstOperatedDatanode; i < kFirstSpare; ++i) {
       datanodes_.push_back(std::make_unique<SimDatanode>(
           &world_, i, pair_, std::bind_front(&OperatorRun::Deleting, this)));
       by_uuid_[datanodes_.back()->uuid()] = datanodes_.back().get();
     }
     for (const auto& datanode : datanodes_) datanode->SetOthers(&by_uuid_);
-    for (int i = kFirstSpare; i < kFirstClient; ++i) {
+    for (int i = kFirstSpare; i < kFirstOperatedClient; ++i) {
       const auto dial = [this, i](const std::string& name) -> std::shared_ptr<JournalPeer> {
         const int to = std::stoi(name.substr(1));
         return ConnectTo(&world_, i, to, spares_[to - kFirstSpare].get());
@@ -168,13 +169,13 @@ class OperatorRun final : public SimRun {
   void StartClients() {
     for (const auto& client : clients_) client->Stop();
     const int generation = ++generation_;
-    for (int i = 0; i < kClients; ++i) {
+    for (int i = 0; i < kOperatedClients; ++i) {
       const auto holds = [this](const Block& block) {
         if (!given_out_.insert(block.id).second) Violated(BlockName(block) + " is given out twice");
         living_.insert(block.id);
       };
       clients_.push_back(std::make_unique<SimClient>(
-          &world_, kFirstClient + static_cast<int>(clients_.size()),
+          &world_, kFirstOperatedClient + static_cast<int>(clients_.size()),
           SimClient::Surroundings{
               .namenodes = pair_,
               .datanodes = &by_uuid_,
@@ -195,9 +196,9 @@ class OperatorRun final : public SimRun {
 
   // ---- between the operator's tasks ------------------------------------------------------------
 
-  int AnyIndex() { return static_cast<int>(world_.random().Below(kNamenodes)); }
+  int AnyIndex() { return static_cast<int>(world_.random().Below(kOperatedNamenodes)); }
   std::optional<int> Active() const {
-    for (int i = 0; i < kNamenodes; ++i) {
+    for (int i = 0; i < kOperatedNamenodes; ++i) {
       if (pair_[i]->MayAnswer()) return i;
     }
     return std::nullopt;
@@ -218,7 +219,7 @@ class OperatorRun final : public SimRun {
           namenode->GiveUp();
           break;
         case 3:
-          datanodes_[world_.random().Below(kDatanodes)]->Kill();
+          datanodes_[world_.random().Below(kOperatedDatanodes)]->Kill();
           break;
         default:
           FaultOfNetwork(time);
@@ -235,7 +236,7 @@ class OperatorRun final : public SimRun {
     std::optional<TxId> goal;
     for (int rounds = 0; rounds < 200 && sound(); ++rounds) {
       const std::optional<int> active = Active();
-      for (int i = 0; i < kNamenodes; ++i) {
+      for (int i = 0; i < kOperatedNamenodes; ++i) {
         if (stuck_[i] && active == 1 - i) {
           Count("+ images taken from the other NameNode");
           Restart(i, CopyOf(pair_[*active]->image()));
@@ -280,7 +281,7 @@ class OperatorRun final : public SimRun {
   // A snapshot of the disks of all masters. Its images serve as backups too.
   void TakeCopies() {
     if (images_[0] != nullptr && world_.random().OneIn(2)) return;
-    for (int i = 0; i < kNamenodes; ++i) images_[i] = CopyOf(pair_[i]->image());
+    for (int i = 0; i < kOperatedNamenodes; ++i) images_[i] = CopyOf(pair_[i]->image());
     for (int i = 0; i < kJournals; ++i) journal_files_[i] = FilesOf(journals_[i]->disk());
     copy_is_of_this_log_ = true;
   }
@@ -317,7 +318,7 @@ class OperatorRun final : public SimRun {
     });
     if (!has_all || pair_[0]->up() || pair_[1]->up()) return;
     Count("backups restored on both NameNodes");
-    for (int i = 0; i < kNamenodes; ++i) Restart(i, CopyOf(images_[0].get()));
+    for (int i = 0; i < kOperatedNamenodes; ++i) Restart(i, CopyOf(images_[0].get()));
   }
 
   // `namenode -recover`, although the other NameNode is whole.
@@ -393,13 +394,14 @@ class OperatorRun final : public SimRun {
       on_spares_ = -1;
       standby->RestartAfter(Duration(0));
     }
-    for (size_t i = clients_.size() - kClients; i < clients_.size(); ++i) clients_[i]->Resume();
+    for (size_t i = clients_.size() - kOperatedClients; i < clients_.size(); ++i)
+      clients_[i]->Resume();
   }
 
   // A NameNode may be forgotten. Some DataNode is down, so that its replicas are reported late.
   void CopyMastersBack() {
     Count("masters copied back");
-    datanodes_[world_.random().Below(kDatanodes)]->Kill();
+    datanodes_[world_.random().Below(kOperatedDatanodes)]->Kill();
     ++generation_;
     for (int round = 0; round < 3; ++round) {  // until no restart and no message is under way
       for (SimNamenode* const namenode : pair_) namenode->Kill();
@@ -408,7 +410,7 @@ class OperatorRun final : public SimRun {
     StartClients();
     for (int i = 0; i < kJournals; ++i) PutBack(journal_files_[i], journals_[i].get());
     const int forgotten = world_.random().OneIn(2) ? AnyIndex() : -1;
-    for (int i = 0; i < kNamenodes; ++i) {
+    for (int i = 0; i < kOperatedNamenodes; ++i) {
       if (i != forgotten) Restart(i, CopyOf(images_[i].get()));
     }
     copy_is_of_this_log_ = copied_back_ = true;
@@ -423,10 +425,10 @@ class OperatorRun final : public SimRun {
   std::vector<std::unique_ptr<SimClient>> clients_;  // the last ones are those of this generation
   int generation_ = 0;
 
-  std::array<bool, kNamenodes> stuck_{};
-  std::array<bool, kNamenodes> image_replaced_{};  // since the pair last settled
-  int on_spares_ = -1;                             // the machine whose configuration names them
-  std::array<std::unique_ptr<MemoryStore>, kNamenodes> images_;
+  std::array<bool, kOperatedNamenodes> stuck_{};
+  std::array<bool, kOperatedNamenodes> image_replaced_{};  // since the pair last settled
+  int on_spares_ = -1;  // the machine whose configuration names them
+  std::array<std::unique_ptr<MemoryStore>, kOperatedNamenodes> images_;
   std::array<Files, kJournals> journal_files_;
   bool copy_is_of_this_log_ = false;
   bool copied_back_ = false;

@@ -13,13 +13,13 @@ using std::chrono::seconds;
 
 constexpr int kWriters = 3;
 constexpr int kReaders = 2;
-constexpr int kNodes = kJournals + kWriters + kReaders;
+constexpr int kQuorumNodes = kJournals + kWriters + kReaders;
 constexpr int kRounds = 3;
 
 class QuorumRun final : public SimRun {
  public:
-  QuorumRun(uint64_t seed, bool tell) : SimRun(seed, kNodes, tell) {
-    for (int i = kJournals; i < kNodes; ++i) {
+  QuorumRun(uint64_t seed, bool tell) : SimRun(seed, kQuorumNodes, tell) {
+    for (int i = kJournals; i < kQuorumNodes; ++i) {
       namenodes_.push_back(std::make_unique<SimWriter>(this, i, world_.ClockRate(),
                                                        i < kJournals + kWriters, &truth_));
     }

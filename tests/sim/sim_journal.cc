@@ -10,7 +10,7 @@ using namenode::JournalEdits;
 using namenode::JournalReadRequest;
 using namenode::JournalRequest;
 
-constexpr Duration kAnswerLimit = std::chrono::milliseconds(400);
+constexpr Duration kJournalAnswerLimit = std::chrono::milliseconds(400);
 
 class SimPeer final : public namenode::JournalPeer {
  public:
@@ -37,7 +37,7 @@ class SimPeer final : public namenode::JournalPeer {
   // request waits for the disk. `at_disk` ends when the journal is done with the request.
   static void Watch(World* world, int node, const std::weak_ptr<bool>& at_disk, bool was_at_disk,
                     const std::function<void()>& give_up) {
-    world->After(node, kAnswerLimit, [=] {
+    world->After(node, kJournalAnswerLimit, [=] {
       const auto flag = at_disk.lock();
       const bool is_at_disk = flag != nullptr && *flag;
       is_at_disk || was_at_disk ? Watch(world, node, at_disk, is_at_disk, give_up) : give_up();

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "namenode/edits/empty_edit.h"
-#include "namenode/edits/shared_store.h"
+#include "namenode/edits/testing/shared_store.h"
 #include "tests/sim/sim_datanode.h"
 
 namespace tusk::sim {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "common/kv/memory_store.h"
+#include "common/kv/testing/memory_store.h"
 #include "namenode/blocks/block_manager.h"
 #include "namenode/blocks/heartbeat_monitor.h"
 #include "namenode/ha/answer_gate.h"

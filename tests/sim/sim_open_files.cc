@@ -11,7 +11,7 @@ using namenode::Namesystem;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-constexpr Duration kAnswerLimit = seconds(2);
+constexpr Duration kWriterAnswerLimit = seconds(2);
 // The operator gives up what a recovery has awaited for so long, if the writer was promised nothing.
 constexpr Duration kOperatorsPatience = seconds(3);
 
@@ -55,7 +55,7 @@ void SimOpenFiles::Try(const SimCall& call, const Done& done) {
     ++attempt_;
     done(answer);
   };
-  world_->After(node_, kAnswerLimit, elsewhere);
+  world_->After(node_, kWriterAnswerLimit, elsewhere);
   world_->Send(node_, namenode->node(), [=, this, life = namenode->life()] {
     if (life != namenode->life()) return;
     namenode->Serve(call, [=, this](const SimAnswer& answer) {

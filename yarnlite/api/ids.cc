@@ -1,9 +1,10 @@
 #include "yarnlite/api/ids.h"
 
-#include <charconv>
 #include <cstdio>
 #include <optional>
 #include <vector>
+
+#include "common/base/text.h"
 
 namespace tusk::yarnlite {
 namespace {
@@ -14,24 +15,6 @@ std::string Padded(int64_t value, int width) {
   char text[32];
   std::snprintf(text, sizeof(text), "%0*lld", width, static_cast<long long>(value));
   return text;
-}
-
-std::vector<std::string_view> SplitAtUnderscore(std::string_view text) {
-  std::vector<std::string_view> parts;
-  for (;;) {
-    const size_t at = text.find('_');
-    parts.push_back(text.substr(0, at));
-    if (at == std::string_view::npos) return parts;
-    text.remove_prefix(at + 1);
-  }
-}
-
-template <typename T>
-std::optional<T> ParseNumber(std::string_view text) {
-  T value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size() || value < 0) return std::nullopt;
-  return value;
 }
 
 Status InvalidId(const char* kind, std::string_view text) {
@@ -46,10 +29,10 @@ std::string ApplicationId::ToString() const {
 }
 
 StatusOr<ApplicationId> ApplicationId::Parse(std::string_view text) {
-  const auto parts = SplitAtUnderscore(text);
+  const auto parts = Split(text, '_');
   if (parts.size() != 3 || parts[0] != "application") return InvalidId("ApplicationId", text);
-  const auto timestamp = ParseNumber<int64_t>(parts[1]);
-  const auto id = ParseNumber<int32_t>(parts[2]);
+  const auto timestamp = ParseNumberWithin<int64_t>(parts[1], 0);
+  const auto id = ParseNumberWithin<int32_t>(parts[2], 0);
   if (!timestamp || !id) return InvalidId("ApplicationId", text);
   return ApplicationId{*timestamp, *id};
 }
@@ -60,11 +43,11 @@ std::string ApplicationAttemptId::ToString() const {
 }
 
 StatusOr<ApplicationAttemptId> ApplicationAttemptId::Parse(std::string_view text) {
-  const auto parts = SplitAtUnderscore(text);
+  const auto parts = Split(text, '_');
   if (parts.size() != 4 || parts[0] != "appattempt") return InvalidId("AppAttemptId", text);
-  const auto timestamp = ParseNumber<int64_t>(parts[1]);
-  const auto id = ParseNumber<int32_t>(parts[2]);
-  const auto attempt = ParseNumber<int32_t>(parts[3]);
+  const auto timestamp = ParseNumberWithin<int64_t>(parts[1], 0);
+  const auto id = ParseNumberWithin<int32_t>(parts[2], 0);
+  const auto attempt = ParseNumberWithin<int32_t>(parts[3], 0);
   if (!timestamp || !id || !attempt) return InvalidId("AppAttemptId", text);
   return ApplicationAttemptId{{*timestamp, *id}, *attempt};
 }
@@ -80,20 +63,20 @@ std::string ContainerId::ToString() const {
 }
 
 StatusOr<ContainerId> ContainerId::Parse(std::string_view text) {
-  auto parts = SplitAtUnderscore(text);
+  auto parts = Split(text, '_');
   if (parts.size() < 5 || parts[0] != "container") return InvalidId("ContainerId", text);
   int64_t epoch = 0;
   if (parts[1].starts_with('e')) {
-    const auto parsed = ParseNumber<int64_t>(parts[1].substr(1));
+    const auto parsed = ParseNumberWithin<int64_t>(parts[1].substr(1), 0);
     if (!parsed || *parsed >= (int64_t{1} << 23)) return InvalidId("ContainerId", text);
     epoch = *parsed;
     parts.erase(parts.begin() + 1);
   }
   if (parts.size() != 5) return InvalidId("ContainerId", text);
-  const auto timestamp = ParseNumber<int64_t>(parts[1]);
-  const auto id = ParseNumber<int32_t>(parts[2]);
-  const auto attempt = ParseNumber<int32_t>(parts[3]);
-  const auto number = ParseNumber<int64_t>(parts[4]);
+  const auto timestamp = ParseNumberWithin<int64_t>(parts[1], 0);
+  const auto id = ParseNumberWithin<int32_t>(parts[2], 0);
+  const auto attempt = ParseNumberWithin<int32_t>(parts[3], 0);
+  const auto number = ParseNumberWithin<int64_t>(parts[4], 0);
   if (!timestamp || !id || !attempt || !number || *number >> kEpochShift != 0) {
     return InvalidId("ContainerId", text);
   }
@@ -107,7 +90,7 @@ std::string NodeId::ToString() const {
 StatusOr<NodeId> NodeId::Parse(std::string_view text) {
   const size_t colon = text.rfind(':');
   if (colon == std::string_view::npos || colon == 0) return InvalidId("NodeId", text);
-  const auto port = ParseNumber<int32_t>(text.substr(colon + 1));
+  const auto port = ParseNumberWithin<int32_t>(text.substr(colon + 1), 0);
   if (!port || *port > 65535) return InvalidId("NodeId", text);
   return NodeId{std::string(text.substr(0, colon)), *port};
 }

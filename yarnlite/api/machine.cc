@@ -3,12 +3,13 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <charconv>
 #include <fstream>
 #include <optional>
 #include <sstream>
 #include <thread>
 #include <vector>
+
+#include "common/base/text.h"
 
 namespace tusk::yarnlite {
 namespace {
@@ -18,10 +19,7 @@ std::optional<int64_t> NumberIn(const std::string& file, int word = 0) {
   std::ifstream in(file);
   std::string text;
   for (int i = 0; i <= word; ++i) in >> text;
-  int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (!in || error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
+  return in ? ParseNumber<int64_t>(text) : std::nullopt;
 }
 
 // "/a/b" -> "/a/b", "/a", "": a bound of any of them binds.

@@ -22,7 +22,7 @@ namespace {
 using namespace proto::yarn;  // NOLINT: only messages of this protocol
 using std::chrono::milliseconds;
 
-constexpr const char* kProtocol = "org.apache.hadoop.yarn.api.ApplicationMasterProtocolPB";
+constexpr const char* kMasterProtocol = "org.apache.hadoop.yarn.api.ApplicationMasterProtocolPB";
 constexpr Duration kPause = milliseconds(100);
 
 // One allocate call on its way. A later one of the same Poll replaces it at the server.
@@ -103,7 +103,7 @@ class RpcAppMasterClient final : public AppMasterClient {
  private:
   Status Call(const char* method, const google::protobuf::MessageLite& in,
               google::protobuf::MessageLite* out) {
-    return rpc_.Call(address_, Identity(), kProtocol, method, in, out);
+    return rpc_.Call(address_, Identity(), kMasterProtocol, method, in, out);
   }
   RpcIdentity Identity() const { return {.token = options_.amrm_token}; }
 
@@ -154,7 +154,7 @@ void RpcAppMasterClient::SendTurn(const std::shared_ptr<Turn>& turn,
                                   const AllocateRequestProto& request) {
   auto body = SerializeRequest("allocate", request);
   RpcRequest call;
-  call.protocol = kProtocol;
+  call.protocol = kMasterProtocol;
   call.method = "allocate";
   call.body = std::make_shared<const std::string>(body.ok() ? *std::move(body) : "");
   call.call_id = rpc_.NextCallId();

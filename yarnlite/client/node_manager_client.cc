@@ -13,7 +13,8 @@ namespace {
 
 using namespace proto::yarn;  // NOLINT: only messages of this protocol
 
-constexpr const char* kProtocol = "org.apache.hadoop.yarn.api.ContainerManagementProtocolPB";
+constexpr const char* kContainerProtocol =
+    "org.apache.hadoop.yarn.api.ContainerManagementProtocolPB";
 
 // What the NodeManager said about one container of a call, or Ok.
 template <class Failures>
@@ -71,7 +72,7 @@ class RpcNodeManagerClient final : public NodeManagerClient {
  private:
   Status Call(const NodeId& node, const Token& token, const char* method,
               const google::protobuf::MessageLite& in, google::protobuf::MessageLite* out) {
-    return rpc_.Call({node.host, node.port}, {.token = token}, kProtocol, method, in, out);
+    return rpc_.Call({node.host, node.port}, {.token = token}, kContainerProtocol, method, in, out);
   }
 
   RpcClient rpc_;

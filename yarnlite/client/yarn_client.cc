@@ -19,7 +19,7 @@ namespace {
 using namespace proto::yarn;  // NOLINT: only messages of this protocol
 using std::chrono::milliseconds;
 
-constexpr const char* kProtocol = "org.apache.hadoop.yarn.api.ApplicationClientProtocolPB";
+constexpr const char* kClientProtocol = "org.apache.hadoop.yarn.api.ApplicationClientProtocolPB";
 constexpr Duration kRetryPause = milliseconds(100);
 constexpr Duration kKillPause = milliseconds(50);
 
@@ -135,7 +135,7 @@ class RpcYarnClient final : public YarnClient {
     const TimePoint give_up = Clock::Real()->Now() + options_.retry_for;
     for (;;) {
       const Status status =
-          rpc_.Call(address_, {.user = options_.user}, kProtocol, method, in, out);
+          rpc_.Call(address_, {.user = options_.user}, kClientProtocol, method, in, out);
       if (status.code() != Code::kUnavailable || Clock::Real()->Now() >= give_up) return status;
       std::this_thread::sleep_for(kRetryPause);
     }

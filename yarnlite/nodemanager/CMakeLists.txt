@@ -1,6 +1,6 @@
 tusk_library(yarnlite_supervisor SRCS supervisor.cc HEADERS none)
-tusk_program(tusk-container-launcher SRCS launcher_main.cc DEPS yarnlite_supervisor)
-tusk_program(tusk-container-executor SRCS executor_main.cc DEPS yarnlite_supervisor)
+tusk_program(tusk-container-launcher SRCS launcher_main.cc DEPS yarnlite_supervisor HEADERS none)
+tusk_program(tusk-container-executor SRCS executor_main.cc DEPS yarnlite_supervisor HEADERS none)
 target_link_options(tusk-container-executor PRIVATE LINKER:-z,relro,-z,now)
 tusk_library(
   yarnlite_nodemanager

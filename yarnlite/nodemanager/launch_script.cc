@@ -6,6 +6,7 @@
 
 #include "common/base/bytes.h"
 #include "common/base/hex.h"
+#include "common/base/text.h"
 #include "yarnlite/api/text_limits.h"
 #include "yarnlite/nodemanager/shuffle_handler.h"
 
@@ -228,12 +229,6 @@ std::string RunLine(const std::string& quoted) {
   return "set +e +o pipefail\neval " + quoted + "\n";
 }
 
-std::string Joined(const std::vector<std::string>& parts) {
-  std::string all;
-  for (const std::string& part : parts) all += (all.empty() ? "" : ",") + part;
-  return all;
-}
-
 // What the container may not set itself: it says who and where it is.
 std::vector<std::pair<std::string, std::string>> Fixed(const LaunchScriptInput& input) {
   std::vector<std::pair<std::string, std::string>> fixed = {
@@ -241,8 +236,8 @@ std::vector<std::pair<std::string, std::string>> Fixed(const LaunchScriptInput& 
       {"NM_HOST", input.node.host},
       {"NM_PORT", std::to_string(input.node.port)},
       {"NM_HTTP_PORT", std::to_string(input.node_http_port)},
-      {"LOCAL_DIRS", Joined(input.app_dirs)},
-      {"LOCAL_USER_DIRS", Joined(input.user_dirs)},
+      {"LOCAL_DIRS", JoinWith(input.app_dirs, ",")},
+      {"LOCAL_USER_DIRS", JoinWith(input.user_dirs, ",")},
       {"LOG_DIRS", input.log_dir},
       {"USER", input.user},
       {"LOGNAME", input.user},

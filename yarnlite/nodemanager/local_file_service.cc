@@ -4,9 +4,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <charconv>
 #include <utility>
 
+#include "common/base/text.h"
 #include "common/io/process_disk.h"
 #include "common/security/request_signature.h"
 #include "yarnlite/nodemanager/launch_script.h"
@@ -39,8 +39,7 @@ Status CheckSignature(const HttpRequest& request, const std::string& host_port,
                       const std::string& secret, int64_t now_seconds) {
   const std::string_view time = request.headers.Get(kSignatureTimeHeader);
   int64_t unix_seconds = 0;
-  const auto parsed = std::from_chars(time.data(), time.data() + time.size(), unix_seconds);
-  if (parsed.ec != std::errc()) return UnauthenticatedError("the request carries no time");
+  if (!ParseInto(time, &unix_seconds)) return UnauthenticatedError("the request carries no time");
   return VerifyRequest(secret,
                        {.method = request.method,
                         .host_port = host_port,

@@ -4,13 +4,13 @@
 #include <sys/stat.h>
 
 #include <algorithm>
-#include <cctype>
 #include <filesystem>
 #include <set>
 
 #include "common/archive/unpack.h"
 #include "common/base/hex.h"
 #include "common/base/log.h"
+#include "common/base/text.h"
 #include "yarnlite/nodemanager/local_dirs.h"
 
 namespace tusk::yarnlite {
@@ -20,15 +20,15 @@ namespace fs = std::filesystem;
 
 constexpr size_t kMaxPatternBytes = 64 << 10;
 
-std::string BaseName(const std::string& uri) {
+// The name under which a resource is stored: the last part of `uri`, if that can name a file.
+std::string LocalName(const std::string& uri) {
   const size_t slash = uri.rfind('/');
   std::string name = slash == std::string::npos ? uri : uri.substr(slash + 1);
   return name.empty() || name == "." || name == ".." ? "file" : name;
 }
 
 bool EndsWith(std::string text, std::initializer_list<std::string_view> ends) {
-  std::ranges::transform(text, text.begin(),
-                         [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  text = ToLower(text);
   return std::any_of(ends.begin(), ends.end(),
                      [&](std::string_view end) { return text.ends_with(end); });
 }
@@ -64,7 +64,7 @@ Status UnjarAndKeep(const std::string& jar, const std::string& directory,
       UnpackArchive(jar, directory, MaxUnpackedBytes(directory),
                     [&](const std::string& name) { return RE2::FullMatch(name, wanted); }));
   std::error_code error;
-  fs::rename(jar, directory + "/" + BaseName(directory), error);
+  fs::rename(jar, directory + "/" + LocalName(directory), error);
   return error ? ErrnoError("rename " + jar, error.value()) : Status::Ok();
 }
 
@@ -85,7 +85,7 @@ Status Unpack(const std::string& path, const LocalResource& resource) {
   const Status unpacked = by_pattern ? UnjarAndKeep(archive, path, resource.pattern)
                                      : UnpackArchive(archive, path, MaxUnpackedBytes(path));
   OpenToOwner(path);
-  if (!unpacked.ok()) return unpacked.WithContext("unpacking " + BaseName(path));
+  if (!unpacked.ok()) return unpacked.WithContext("unpacking " + LocalName(path));
   fs::remove(archive, error);
   return Status::Ok();
 }
@@ -147,7 +147,7 @@ StatusOr<std::vector<LocalizedFile>> Localizer::Localize(
     auto entry = Obtain(application, user, resource);
     if (!entry.ok()) return entry.status();
     const std::string path = (*entry)->path;
-    if (BaseName(name) == "*" && IsDirectory(path)) {
+    if (LocalName(name) == "*" && IsDirectory(path)) {
       ForEachIn(path, [&](const fs::directory_entry& file) {
         files.push_back({file.path().filename(), file.path(), *entry});
       });
@@ -188,7 +188,7 @@ StatusOr<std::shared_ptr<Localizer::Entry>> Localizer::Obtain(const ApplicationI
     ++stats_.misses;
     entry = std::make_shared<Entry>();
     entry->below = below + "/filecache/" + std::to_string(++next_directory_);
-    entry->name = BaseName(resource.uri);
+    entry->name = LocalName(resource.uri);
     entry->application = application;
     entry->of_application = of_application;
     entries_[key] = entry;

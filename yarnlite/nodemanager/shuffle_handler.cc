@@ -4,10 +4,10 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <charconv>
 
 #include "common/base/hex.h"
 #include "common/base/log.h"
+#include "common/base/text.h"
 #include "common/base/vlong.h"
 #include "common/security/digest.h"
 #include "yarnlite/nodemanager/local_file_service.h"
@@ -126,11 +126,7 @@ std::vector<std::string> MapsOf(const HttpRequest& request) {
 }
 
 std::optional<int32_t> ReducerOf(const HttpRequest& request) {
-  const std::string_view text = request.Query("reduce");
-  int32_t reduce = -1;
-  const char* const end = text.data() + text.size();
-  if (std::from_chars(text.data(), end, reduce).ptr != end || reduce < 0) return std::nullopt;
-  return reduce;
+  return ParseNumberWithin<int32_t>(request.Query("reduce"), 0);
 }
 
 std::string Hash(std::string_view secret, std::string_view text) {

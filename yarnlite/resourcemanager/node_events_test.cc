@@ -1,4 +1,4 @@
-#include "yarnlite/resourcemanager/core_fixture.h"
+#include "yarnlite/resourcemanager/testing/core_fixture.h"
 
 namespace tusk::yarnlite {
 namespace {

@@ -5,11 +5,11 @@
 namespace tusk::yarnlite {
 namespace {
 
-constexpr Resource kSize{512, 1};
-const AskKey kKey{1, kSize, -1};
+constexpr Resource kAskSize{512, 1};
+const AskKey kKey{1, kAskSize, -1};
 
 ResourceRequest Request(const std::string& name, int containers) {
-  return {.priority = 1, .name = name, .capability = kSize, .containers = containers};
+  return {.priority = 1, .name = name, .capability = kAskSize, .containers = containers};
 }
 
 TEST(AsksTest, TotalsAreAbsoluteNotAdded) {

@@ -7,7 +7,7 @@
 namespace tusk::yarnlite {
 namespace {
 
-const ContainerId kContainer{{{1700000000000, 3}, 1}, 2};
+const ContainerId kLinkedContainer{{{1700000000000, 3}, 1}, 2};
 
 TEST(NodeLinkCodecTest, ALargeMessageGoesInPiecesThatTheStreamTakes) {
   NodeCommand command;
@@ -40,7 +40,8 @@ TEST(NodeLinkCodecTest, ARegistrationComesBackWhole) {
   registration.version = "0.1.0";
   registration.incarnation = -7;
   registration.resource_manager = 1700000000000;
-  registration.containers.push_back({kContainer, ContainerState::kRunning, -1000, "", {512, 1}});
+  registration.containers.push_back(
+      {kLinkedContainer, ContainerState::kRunning, -1000, "", {512, 1}});
   ASSERT_OK_AND_ASSIGN(const FromNode decoded, DecodeFromNode(Encode(FromNode(registration))));
   const auto& back = std::get<NodeRegistration>(decoded);
   EXPECT_EQ(back.id, registration.id);
@@ -55,8 +56,8 @@ TEST(NodeLinkCodecTest, NewsAndLeavingComeBackWhole) {
   NodeMessage message;
   message.has_heartbeat = true;
   message.heartbeat = {123, 4, "disk full"};
-  message.started.push_back({kContainer, ContainerState::kRunning, -1000, "", {}});
-  message.completed.push_back({kContainer, ContainerState::kComplete, -104, "too much", {}});
+  message.started.push_back({kLinkedContainer, ContainerState::kRunning, -1000, "", {}});
+  message.completed.push_back({kLinkedContainer, ContainerState::kComplete, -104, "too much", {}});
   ASSERT_OK_AND_ASSIGN(const FromNode decoded, DecodeFromNode(Encode(FromNode(message))));
   const auto& back = std::get<NodeMessage>(decoded);
   EXPECT_TRUE(back.has_heartbeat);
@@ -77,9 +78,9 @@ TEST(NodeLinkCodecTest, AcceptanceAndCommandsComeBackWhole) {
 
   NodeCommand command;
   command.launches.push_back({{"i", "p", "ContainerToken", "s"}, {.commands = {"run"}}});
-  command.kills.push_back({kContainer, -105, "enough"});
-  command.forget = {kContainer};
-  command.ended_applications = {kContainer.attempt.application};
+  command.kills.push_back({kLinkedContainer, -105, "enough"});
+  command.forget = {kLinkedContainer};
+  command.ended_applications = {kLinkedContainer.attempt.application};
   ASSERT_OK_AND_ASSIGN(const ToNode second, DecodeToNode(Encode(ToNode(command))));
   const auto& back = std::get<NodeCommand>(second);
   ASSERT_EQ(back.launches.size(), 1u);

@@ -16,11 +16,6 @@
 namespace tusk::cli {
 namespace {
 
-int Fail(const std::string& program, const Status& status) {
-  std::fprintf(stderr, "%s: %s\n", program.c_str(), status.message().c_str());
-  return kExitError;
-}
-
 Status WriteLocalFile(const std::string& path, const std::string& text) {
   std::ofstream out(path, std::ios::binary | std::ios::trunc);
   out << text;

@@ -8,7 +8,7 @@
 namespace tusk::cli {
 namespace {
 
-constexpr const char* kUsage =
+constexpr const char* kSkewUsage =
     "usage: tusk bench skew [--records 4000000] [--partitions 8] [--mode memory|disk]\n"
     "\n"
     "Sorts, groups, sums and joins skewed records on the running cluster, without a cure and\n"
@@ -69,14 +69,14 @@ Status Run(const Configuration& configuration, const SkewOptions& options) {
 int RunSkewBench(Invocation& invocation) {
   for (const std::string& word : invocation.args) {
     if (word != "--help" && word != "-help" && word != "-h") continue;
-    std::fputs(kUsage, stdout);
+    std::fputs(kSkewUsage, stdout);
     return kExitOk;
   }
   const auto options = ParseOptions(invocation.args);
   const Status status = options.ok() ? Run(invocation.conf, *options) : options.status();
   if (status.ok()) return kExitOk;
   std::fprintf(stderr, "%s: %s\n%s", invocation.program.c_str(), status.message().c_str(),
-               options.ok() ? "" : kUsage);
+               options.ok() ? "" : kSkewUsage);
   return options.ok() ? kExitError : kExitUsage;
 }
 

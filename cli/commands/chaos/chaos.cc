@@ -24,7 +24,7 @@ using Lines = std::vector<std::string>;
 
 constexpr Duration kStopped = milliseconds(90);  // of a slowed daemon, in turn with
 constexpr Duration kRunning = milliseconds(10);
-constexpr Duration kStopGrace = std::chrono::seconds(2);
+constexpr Duration kRestartGrace = std::chrono::seconds(2);
 constexpr const char* kFiller = "/chaos-filler";
 constexpr int64_t kNearlyFull = 64 << 10;
 
@@ -120,7 +120,7 @@ LocalDaemon Chaos::Slower(const DaemonSpec& daemon) const {
 Status Chaos::StopSlowing(const DaemonSpec& daemon) const {
   LocalDaemon slower = Slower(daemon);
   slower.RequestStop();
-  return slower.WaitStopped(kStopGrace);
+  return slower.WaitStopped(kRestartGrace);
 }
 
 StatusOr<Lines> Chaos::Kill(const std::string& target) {

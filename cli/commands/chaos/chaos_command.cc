@@ -12,7 +12,7 @@
 namespace tusk::cli {
 namespace {
 
-constexpr const char* kUsage =
+constexpr const char* kChaosUsage =
     "usage: tusk chaos kill      TARGET [--dir DIR]   kill -9\n"
     "       tusk chaos pause     TARGET [--dir DIR]   stands still, its connections stay open\n"
     "       tusk chaos slow      TARGET [--dir DIR]   runs a tenth of the time\n"
@@ -27,15 +27,15 @@ constexpr const char* kUsage =
     "`tusk cluster status` names it (datanode-127.0.10.1) or a worker's address; for corrupt a\n"
     "DataNode or a file of the DFS (/path). Without --dir it is the cluster of HADOOP_CONF_DIR.\n";
 
-struct Arguments {
+struct ChaosArguments {
   std::string action;
   std::string target;
   std::string dir;
   bool help = false;
 };
 
-StatusOr<Arguments> ParseArguments(const std::vector<std::string>& args) {
-  Arguments arguments;
+StatusOr<ChaosArguments> ParseChaosArguments(const std::vector<std::string>& args) {
+  ChaosArguments arguments;
   for (size_t i = 0; i < args.size(); ++i) {
     const std::string& word = args[i];
     if (word == "--help" || word == "-help" || word == "-h") {
@@ -59,7 +59,7 @@ StatusOr<Arguments> ParseArguments(const std::vector<std::string>& args) {
 }
 
 // The cluster's folder, spelled as its daemons were started with it.
-StatusOr<std::string> FolderOf(const Arguments& arguments, const std::string& conf_dir) {
+StatusOr<std::string> FolderOf(const ChaosArguments& arguments, const std::string& conf_dir) {
   std::string dir = arguments.dir;
   if (dir.empty() && BaseName(conf_dir) == "conf") dir = ParentDir(conf_dir);
   if (dir.empty()) {
@@ -71,7 +71,7 @@ StatusOr<std::string> FolderOf(const Arguments& arguments, const std::string& co
   return resolved.string();
 }
 
-StatusOr<std::vector<std::string>> Do(Chaos* chaos, const Arguments& arguments) {
+StatusOr<std::vector<std::string>> Do(Chaos* chaos, const ChaosArguments& arguments) {
   const std::string& target = arguments.target;
   if (arguments.action == "kill") return chaos->Kill(target);
   if (arguments.action == "pause") return chaos->Pause(target);
@@ -86,19 +86,14 @@ StatusOr<std::vector<std::string>> Do(Chaos* chaos, const Arguments& arguments) 
   return std::vector<std::string>();
 }
 
-int Fail(const Status& status) {
-  std::fprintf(stderr, "tusk chaos: %s\n", status.message().c_str());
-  return kExitError;
-}
-
 int RunChaos(Invocation& invocation) {
-  const StatusOr<Arguments> arguments = ParseArguments(invocation.args);
+  const StatusOr<ChaosArguments> arguments = ParseChaosArguments(invocation.args);
   if (!arguments.ok()) {
-    std::fprintf(stderr, "tusk chaos: %s\n%s", arguments.status().message().c_str(), kUsage);
+    std::fprintf(stderr, "tusk chaos: %s\n%s", arguments.status().message().c_str(), kChaosUsage);
     return kExitUsage;
   }
   if (arguments->help) {
-    std::fputs(kUsage, stdout);
+    std::fputs(kChaosUsage, stdout);
     return kExitOk;
   }
   const std::string& action = arguments->action;
@@ -108,15 +103,15 @@ int RunChaos(Invocation& invocation) {
     known = known || action == with_target;
   }
   if (!known || (arguments->target.empty() && action != "heal")) {
-    std::fputs(kUsage, stderr);
+    std::fputs(kChaosUsage, stderr);
     return kExitUsage;
   }
   const StatusOr<std::string> dir = FolderOf(*arguments, invocation.conf_dir);
-  if (!dir.ok()) return Fail(dir.status());
+  if (!dir.ok()) return Fail("tusk chaos", dir.status());
   StatusOr<Chaos> chaos = Chaos::Of(*dir);
-  if (!chaos.ok()) return Fail(chaos.status());
+  if (!chaos.ok()) return Fail("tusk chaos", chaos.status());
   const auto done = Do(&*chaos, *arguments);
-  if (!done.ok()) return Fail(done.status());
+  if (!done.ok()) return Fail("tusk chaos", done.status());
   for (const std::string& line : *done) std::printf("%s\n", line.c_str());
   return kExitOk;
 }

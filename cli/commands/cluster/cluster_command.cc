@@ -3,7 +3,6 @@
 #include <limits.h>
 #include <unistd.h>
 
-#include <charconv>
 #include <cstdio>
 #include <cstdlib>
 #include <iterator>
@@ -15,6 +14,7 @@
 #include "cli/commands/cluster/cluster.h"
 #include "cli/commands/cluster/site_files.h"
 #include "cli/commands/cluster/worker_disks.h"
+#include "common/base/text.h"
 #include "common/config/configuration.h"
 #include "common/config/disk_keys.h"
 
@@ -22,7 +22,7 @@ namespace tusk::cli {
 
 namespace {
 
-constexpr const char* kUsage =
+constexpr const char* kClusterUsage =
     "usage: tusk cluster start  --dir DIR [--workers N] [--racks R] [--base-port P]\n"
     "                           [--ha] [--disk hdd|RATE,SEEK|real] [-D key=value]... [--json]\n"
     "       tusk cluster status --dir DIR [--json]\n"
@@ -37,7 +37,7 @@ constexpr const char* kUsage =
     "--disk gives each worker a disk as slow as a hard disk (hdd is 150MB/s,8ms), for teaching.\n"
     "For Hadoop's own clients: export HADOOP_CONF_DIR=DIR/conf\n";
 
-struct Arguments {
+struct ClusterArguments {
   std::string action;
   std::string dir;
   std::optional<int> workers;
@@ -49,17 +49,13 @@ struct Arguments {
   bool help = false;
 };
 
-StatusOr<int> ParseNumber(const std::string& option, const std::string& text, int min, int max) {
-  int value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error == std::errc() && end == text.data() + text.size() && value >= min && value <= max) {
-    return value;
-  }
+StatusOr<int> NumberOption(const std::string& option, const std::string& text, int min, int max) {
+  if (const auto value = ParseNumberWithin<int>(text, min, max)) return *value;
   return InvalidArgumentError(option + " " + text + ": expected a number from " +
                               std::to_string(min) + " to " + std::to_string(max));
 }
 
-Status TakeOverride(const std::string& assignment, Arguments* arguments) {
+Status TakeOverride(const std::string& assignment, ClusterArguments* arguments) {
   const size_t equals = assignment.find('=');
   if (equals == std::string::npos || equals == 0) {
     return InvalidArgumentError("-D " + assignment + ": expected key=value");
@@ -69,16 +65,17 @@ Status TakeOverride(const std::string& assignment, Arguments* arguments) {
 }
 
 // One option with its value.
-Status TakeOption(const std::string& option, const std::string& value, Arguments* arguments) {
+Status TakeOption(const std::string& option, const std::string& value,
+                  ClusterArguments* arguments) {
   constexpr int kMaxBasePort = 32768 - kPortsPerCluster;
   if (option == "--dir") {
     arguments->dir = value;
   } else if (option == "--workers") {
-    ASSIGN_OR_RETURN(arguments->workers, ParseNumber(option, value, 1, kMaxWorkers));
+    ASSIGN_OR_RETURN(arguments->workers, NumberOption(option, value, 1, kMaxWorkers));
   } else if (option == "--racks") {
-    ASSIGN_OR_RETURN(arguments->racks, ParseNumber(option, value, 1, kMaxWorkers));
+    ASSIGN_OR_RETURN(arguments->racks, NumberOption(option, value, 1, kMaxWorkers));
   } else if (option == "--base-port") {
-    ASSIGN_OR_RETURN(arguments->base_port, ParseNumber(option, value, 1024, kMaxBasePort));
+    ASSIGN_OR_RETURN(arguments->base_port, NumberOption(option, value, 1024, kMaxBasePort));
   } else if (option == "--disk") {
     RETURN_IF_ERROR(DiskSpeed::Parse(value).status());
     arguments->overrides.emplace_back(keys::kDisk.name, value);
@@ -90,8 +87,8 @@ Status TakeOption(const std::string& option, const std::string& value, Arguments
   return Status::Ok();
 }
 
-StatusOr<Arguments> ParseArguments(const std::vector<std::string>& args) {
-  Arguments arguments;
+StatusOr<ClusterArguments> ParseClusterArguments(const std::vector<std::string>& args) {
+  ClusterArguments arguments;
   for (size_t i = 0; i < args.size(); ++i) {
     std::string option = args[i];
     if (option == "--ha") {
@@ -123,11 +120,6 @@ std::string AbsolutePath(const std::string& path) {
   char here[PATH_MAX];
   if (::getcwd(here, sizeof here) == nullptr) return path;
   return std::string(here) + "/" + path;
-}
-
-int Fail(const Status& status) {
-  std::fprintf(stderr, "tusk cluster: %s\n", status.message().c_str());
-  return kExitError;
 }
 
 std::string Http(const DaemonSpec& spec) {
@@ -229,9 +221,9 @@ void PrintTable(const ClusterStatus& status) {
   }
 }
 
-int RunStatus(const Arguments& arguments) {
+int RunStatus(const ClusterArguments& arguments) {
   const auto status = LocalCluster::GetStatus(arguments.dir);
-  if (!status.ok()) return Fail(status.status());
+  if (!status.ok()) return Fail("tusk cluster", status.status());
   if (arguments.json) {
     // A folder's name need not be UTF-8.
     const auto replace = nlohmann::ordered_json::error_handler_t::replace;
@@ -244,7 +236,7 @@ int RunStatus(const Arguments& arguments) {
 }
 
 // The remembered options, and what was given now.
-StatusOr<ClusterOptions> StartOptions(const Arguments& arguments) {
+StatusOr<ClusterOptions> StartOptions(const ClusterArguments& arguments) {
   ASSIGN_OR_RETURN(const auto former, LoadOptions(arguments.dir));
   ClusterOptions options = former.value_or(ClusterOptions());
   options.dir = arguments.dir;
@@ -265,15 +257,15 @@ StatusOr<ClusterOptions> StartOptions(const Arguments& arguments) {
   return options;
 }
 
-int RunStart(const Arguments& arguments) {
+int RunStart(const ClusterArguments& arguments) {
   const TimePoint begin = Clock::Real()->Now();
   const auto options = StartOptions(arguments);
-  if (!options.ok()) return Fail(options.status());
+  if (!options.ok()) return Fail("tusk cluster", options.status());
   const Status started = LocalCluster::Start(*options);
-  if (!started.ok()) return Fail(started);
+  if (!started.ok()) return Fail("tusk cluster", started);
   if (arguments.json) return RunStatus(arguments);
   const auto status = LocalCluster::GetStatus(arguments.dir);
-  if (!status.ok()) return Fail(status.status());
+  if (!status.ok()) return Fail("tusk cluster", status.status());
   std::printf("Tusk cluster in %s: %d workers (%s to %s), %d rack%s\n", options->dir.c_str(),
               options->workers, WorkerAddress(0).c_str(),
               WorkerAddress(options->workers - 1).c_str(), options->racks,
@@ -298,25 +290,26 @@ int RunStart(const Arguments& arguments) {
 }
 
 int RunCluster(Invocation& invocation) {
-  auto arguments = ParseArguments(invocation.args);
+  auto arguments = ParseClusterArguments(invocation.args);
   if (!arguments.ok()) {
-    std::fprintf(stderr, "tusk cluster: %s\n%s", arguments.status().message().c_str(), kUsage);
+    std::fprintf(stderr, "tusk cluster: %s\n%s", arguments.status().message().c_str(),
+                 kClusterUsage);
     return kExitUsage;
   }
   if (arguments->help) {
-    std::fputs(kUsage, stdout);
+    std::fputs(kClusterUsage, stdout);
     return kExitOk;
   }
   const std::string& action = arguments->action;
   if (arguments->dir.empty() || (action != "start" && action != "status" && action != "stop")) {
-    std::fputs(kUsage, stderr);
+    std::fputs(kClusterUsage, stderr);
     return kExitUsage;
   }
   arguments->dir = AbsolutePath(arguments->dir);
   if (action == "start") return RunStart(*arguments);
   if (action == "status") return RunStatus(*arguments);
   const Status stopped = LocalCluster::Stop(arguments->dir);
-  return stopped.ok() ? kExitOk : Fail(stopped);
+  return stopped.ok() ? kExitOk : Fail("tusk cluster", stopped);
 }
 
 }  // namespace

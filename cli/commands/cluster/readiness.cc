@@ -33,7 +33,7 @@ bool TellsOfOperatorsSafeMode(const std::string& message) {
 }
 
 // A look at the port first: a refused connection costs microseconds, a client's retries seconds.
-Status CheckPort(const HostPort& where, const std::string& who) {
+Status CheckAccepts(const HostPort& where, const std::string& who) {
   ConnectOptions connect;
   connect.timeout = std::chrono::seconds(1);
   if (Socket::Connect(where, connect).ok()) return Status::Ok();
@@ -51,11 +51,11 @@ StatusOr<Configuration> ClusterProbe::QuickConfiguration() const {
 }
 
 Status ClusterProbe::CheckListening(Service service, const char* who) const {
-  return CheckPort({kMasterAddress, PortOf(options_, service)}, who);
+  return CheckAccepts({kMasterAddress, PortOf(options_, service)}, who);
 }
 
 Status ClusterProbe::CheckListening(const DaemonSpec& daemon) {
-  return CheckPort({daemon.address, daemon.ports.front().number}, daemon.name);
+  return CheckAccepts({daemon.address, daemon.ports.front().number}, daemon.name);
 }
 
 Status ClusterProbe::CheckANameNode() const {

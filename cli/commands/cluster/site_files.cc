@@ -1,11 +1,11 @@
 #include "cli/commands/cluster/site_files.h"
 
 #include <algorithm>
-#include <charconv>
 #include <variant>
 
 #include "common/base/hex.h"
 #include "common/base/random.h"
+#include "common/base/text.h"
 #include "common/config/configuration.h"
 #include "common/config/default_xml.h"
 #include "common/io/env.h"
@@ -39,12 +39,6 @@ std::string SiteFileOf(const std::string& key) {
 
 std::string Address(const ClusterOptions& options, Service service) {
   return HostPort{kMasterAddress, PortOf(options, service)}.ToString();
-}
-
-int ParseNumber(const std::string& text, int fallback) {
-  int value = fallback;
-  std::from_chars(text.data(), text.data() + text.size(), value);
-  return value;
 }
 
 using Keys = std::vector<std::pair<std::string, std::string>>;
@@ -184,7 +178,7 @@ StatusOr<std::optional<ClusterOptions>> LoadOptions(const std::string& dir) {
   const auto all = saved.All();
   const auto number = [&](const char* key, int fallback) {
     const auto it = all.find(key);
-    return it == all.end() ? fallback : ParseNumber(it->second, fallback);
+    return it == all.end() ? fallback : ParseNumber<int>(Trim(it->second)).value_or(fallback);
   };
   ClusterOptions options;
   options.dir = dir;

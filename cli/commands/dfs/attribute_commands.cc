@@ -1,12 +1,12 @@
 // -stat, -test, -chmod, -chown, -chgrp, -setrep: what is known of a path, and changes of it.
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 #include <thread>
 
 #include "cli/commands/dfs/format.h"
 #include "cli/commands/dfs/shell_command.h"
 #include "common/base/clock.h"
+#include "common/base/text.h"
 
 namespace tusk::cli {
 namespace {
@@ -256,8 +256,7 @@ Status RunSetrep(Shell& shell, const std::vector<std::string>& words) {
   const std::string text = options.arguments[0];
   options.arguments.erase(options.arguments.begin());
   int32_t replication = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), replication);
-  if (error != std::errc() || end != text.data() + text.size()) {
+  if (!ParseInto(text, &replication)) {
     shell.Error("Illegal replication, a positive integer expected");
     return InvalidArgumentError("For input string: \"" + text + "\"");
   }

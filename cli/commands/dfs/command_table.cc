@@ -28,7 +28,7 @@ constexpr std::string_view kGetUsage =
     "[-f] [-p] [-crc] [-ignoreCrc] [-t <thread count>] [-q <thread pool queue size>] <src> ... "
     "<localdst>";
 
-constexpr ShellCommand kCommands[] = {
+constexpr ShellCommand kShellCommands[] = {
     {"appendToFile", "[-n] <localsrc> ... <dst>",
      "Appends files of this host to a file of the DFS, which is created when it is not there.",
      &RunAppendToFile},
@@ -167,11 +167,11 @@ constexpr ShellCommand kOldCommands[] = {
 }  // namespace
 
 std::span<const ShellCommand> ShellCommands() {
-  return kCommands;
+  return kShellCommands;
 }
 
 const ShellCommand* FindShellCommand(std::string_view name) {
-  for (const ShellCommand& command : kCommands) {
+  for (const ShellCommand& command : kShellCommands) {
     if (command.name == name) return &command;
   }
   for (const ShellCommand& command : kOldCommands) {

@@ -1,9 +1,9 @@
 // -put, -get, -cp, -moveFromLocal, -getmerge, -appendToFile.
-#include <charconv>
 #include <cstdio>
 
 #include "cli/commands/dfs/shell_command.h"
 #include "cli/commands/dfs/transfer.h"
+#include "common/base/text.h"
 
 namespace tusk::cli {
 namespace {
@@ -13,8 +13,7 @@ StatusOr<int> ParseThreads(const Options& options) {
   if (given == options.values.end()) return 0;
   int threads = 0;
   const std::string& text = given->second;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), threads);
-  if (error != std::errc() || end != text.data() + text.size()) {
+  if (!ParseInto(text, &threads)) {
     return InvalidArgumentError("For input string: \"" + text + "\"");
   }
   return threads < 1 ? 1 : threads;  // as Hadoop: less than one is one

@@ -1,6 +1,5 @@
 // -cat, -text, -head, -tail, -checksum.
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 #include <thread>
 
@@ -8,6 +7,7 @@
 #include "cli/commands/dfs/shell_command.h"
 #include "cli/commands/dfs/transfer.h"
 #include "common/base/hex.h"
+#include "common/base/text.h"
 #include "common/io/codec.h"
 
 namespace tusk::cli {
@@ -163,8 +163,7 @@ Status RunTail(Shell& shell, const std::vector<std::string>& words) {
   if (const auto given = options.values.find("s"); given != options.values.end()) {
     int64_t millis = 0;
     const std::string& text = given->second;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), millis);
-    if (error != std::errc() || end != text.data() + text.size()) {
+    if (!ParseInto(text, &millis)) {
       return InvalidArgumentError("For input string: \"" + text + "\"");
     }
     if (millis > 0) interval = std::chrono::milliseconds(millis);

@@ -6,6 +6,7 @@
 #include "cli/commands/dfs/format.h"
 #include "cli/commands/dfs/shell_command.h"
 #include "client/glob.h"
+#include "common/base/text.h"
 
 namespace tusk::cli {
 namespace {
@@ -130,13 +131,6 @@ class Lister {
 // ---- find
 // ----------------------------------------------------------------------------------------
 
-std::string LowerCase(std::string text) {
-  for (char& c : text) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return text;
-}
-
 // One word of the expression: a test of the name, or the printing of the path.
 struct FindStep {
   std::optional<GlobPattern> pattern;
@@ -151,7 +145,7 @@ void Evaluate(const std::vector<FindStep>& steps, const PathItem& item) {
     if (!step.pattern.has_value()) {
       std::fputs(item.text.c_str(), stdout);
       std::fputc(step.end, stdout);
-    } else if (!step.pattern->Matches(step.ignore_case ? LowerCase(name) : name)) {
+    } else if (!step.pattern->Matches(step.ignore_case ? ToLower(name) : name)) {
       return;
     }
   }
@@ -168,7 +162,7 @@ StatusOr<std::vector<FindStep>> ParseFind(const std::vector<std::string>& words,
       }
       const bool ignore_case = word == "-iname";
       ASSIGN_OR_RETURN(GlobPattern pattern,
-                       GlobPattern::Compile(ignore_case ? LowerCase(words[i]) : words[i]));
+                       GlobPattern::Compile(ignore_case ? ToLower(words[i]) : words[i]));
       steps.push_back({.pattern = std::move(pattern), .ignore_case = ignore_case});
     } else if (word == "-print" || word == "-print0") {
       steps.push_back({.end = word == "-print" ? '\n' : '\0'});

@@ -53,13 +53,13 @@ bool NamesDirectory(std::string_view argument) {
 PathItem ChildOf(const PathItem& parent, const std::string& name) {
   PathItem child;
   child.fs = parent.fs;
-  child.path = client::JoinPath(parent.path, name);
-  child.text = parent.text == "." ? name : client::JoinPath(parent.text, name);
+  child.path = JoinPath(parent.path, name);
+  child.text = parent.text == "." ? name : JoinPath(parent.text, name);
   return child;
 }
 
 std::string NameOf(const PathItem& item) {
-  return client::BaseName(item.path);
+  return item.path == "/" ? "" : BaseName(item.path);
 }
 
 std::string UriOf(const PathItem& item) {

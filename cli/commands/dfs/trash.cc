@@ -13,7 +13,7 @@ namespace tusk::cli {
 namespace {
 
 std::string TrashOf(const FileSystem& fs) {
-  return client::JoinPath(fs.HomeDirectory(), std::string(kTrashFolder));
+  return JoinPath(fs.HomeDirectory(), std::string(kTrashFolder));
 }
 
 std::string Now() {

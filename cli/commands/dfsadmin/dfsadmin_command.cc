@@ -162,7 +162,7 @@ int RunFetchImage(FileSystem* fs, const Configuration& conf,
 // ---- the table
 // -----------------------------------------------------------------------------------
 
-constexpr AdminCommand kCommands[] = {
+constexpr AdminCommand kAdminCommands[] = {
     {"report",
      "[-live] [-dead] [-decommissioning] [-enteringmaintenance] [-inmaintenance] [-slownodes]",
      &RunReport},
@@ -210,7 +210,7 @@ void PrintAllUsage(std::FILE* out) {
   std::fprintf(out,
                "Usage: hdfs dfsadmin\n"
                "Note: Administrative commands can only be run as the HDFS superuser.\n");
-  for (const AdminCommand& command : kCommands) {
+  for (const AdminCommand& command : kAdminCommands) {
     if (out == stderr && command.run_otherwise == &RunGiveUp) continue;
     std::fprintf(out, "\t[-%s%s%s]\n", std::string(command.name).c_str(),
                  command.usage.empty() ? "" : " ", std::string(command.usage).c_str());
@@ -224,7 +224,7 @@ int RunReport(const Target& target, const std::vector<std::string>& words) {
                                                     [&](const ReportSection& section) {
                                                       return section.option == word;
                                                     });
-    if (!known) return Usage(kCommands[0].name, kCommands[0].usage);
+    if (!known) return Usage(kAdminCommands[0].name, kAdminCommands[0].usage);
   }
   const Status printed = PrintReport(target.namenode, words);
   return printed.ok() ? kExitOk : Complain("report", printed);
@@ -306,9 +306,9 @@ int RunDfsAdmin(Invocation& invocation) {
     return kExitOk;
   }
   const auto* command = std::find_if(
-      std::begin(kCommands), std::end(kCommands),
+      std::begin(kAdminCommands), std::end(kAdminCommands),
       [&](const AdminCommand& known) { return word == "-" + std::string(known.name); });
-  if (command == std::end(kCommands)) {
+  if (command == std::end(kAdminCommands)) {
     std::fprintf(stderr, "%s: Unknown command\n",
                  word.substr(word.starts_with("-") ? 1 : 0).c_str());
     PrintAllUsage(stderr);

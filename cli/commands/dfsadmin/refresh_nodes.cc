@@ -28,7 +28,7 @@ StatusOr<RetiredByAddress> AskRetired(const NamenodeToRefresh& namenode) {
   return retired;
 }
 
-void Complain(const std::string& message) {
+void ComplainOfRefresh(const std::string& message) {
   std::fflush(stdout);
   std::fprintf(stderr, "refreshNodes: %s\n", message.substr(0, message.find('\n')).c_str());
 }
@@ -83,7 +83,7 @@ bool RefreshNodes(const std::vector<NamenodeToRefresh>& namenodes) {
     const std::string where = namenode.address.empty() ? "" : " for " + namenode.address;
     if (const Status status = Refresh(namenode, &taken_back); !status.ok()) {
       if (!where.empty()) std::fprintf(stderr, "Refresh nodes failed%s\n", where.c_str());
-      Complain(status.message());
+      ComplainOfRefresh(status.message());
       continue;
     }
     std::printf("Refresh nodes successful%s\n", where.c_str());
@@ -94,7 +94,7 @@ bool RefreshNodes(const std::vector<NamenodeToRefresh>& namenodes) {
                 address.c_str());
   }
   const Status agreed = refreshed.size() > 1 ? WaitForAgreement(refreshed) : Status::Ok();
-  if (!agreed.ok()) Complain(agreed.message());
+  if (!agreed.ok()) ComplainOfRefresh(agreed.message());
   return agreed.ok() && refreshed.size() == namenodes.size();
 }
 

@@ -16,7 +16,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* kUsage =
+constexpr const char* kDoctorUsage =
     "usage: tusk [--config DIR] doctor [-D key=value]... [DAEMON]...\n"
     "  Looks at this machine, the configuration and the running cluster.\n"
     "  With DAEMONs (namenode, journalnode, datanode, resourcemanager, nodemanager) it looks at\n"
@@ -50,7 +50,7 @@ int RunDoctor(Invocation& invocation) {
     if (std::ranges::count(DaemonNames(), word) != 0) continue;
     const bool help = word == "--help" || word == "-help" || word == "-h";
     if (!help) std::fprintf(stderr, "tusk doctor: %s is no daemon\n", word.c_str());
-    std::fputs(kUsage, help ? stdout : stderr);
+    std::fputs(kDoctorUsage, help ? stdout : stderr);
     return help ? kExitOk : kExitUsage;
   }
   IgnoreError(InitLogging({.program = "doctor", .level = "off"}), "there is no file to open");

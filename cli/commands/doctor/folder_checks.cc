@@ -42,7 +42,7 @@ bool May(uid_t user, const fs::path& path, mode_t wanted) {
   return ((info.st_mode >> shift) & wanted) == wanted;
 }
 
-void CheckRoom(const std::string& what, const fs::path& folder, Findings* findings) {
+void CheckFreeSpace(const std::string& what, const fs::path& folder, Findings* findings) {
   struct statvfs disk{};
   if (::statvfs(folder.c_str(), &disk) != 0 || disk.f_blocks == 0) return;
   const uint64_t free_mb = (disk.f_bavail * disk.f_frsize) >> 20;
@@ -84,7 +84,7 @@ void CheckFolder(const std::string& key, const std::string& folder, uid_t user,
     findings->Problem("the user " + name + " cannot write to " + what,
                       fmt::format("make it if it is missing, and chown -R {} {}", name, folder));
   }
-  CheckRoom(what, there, findings);
+  CheckFreeSpace(what, there, findings);
 }
 
 uid_t CheckSecret(const std::string& file, Findings* findings) {

@@ -6,13 +6,14 @@
 
 #include "cli/web_addresses.h"
 #include "client/file_system.h"
+#include "common/base/text.h"
 #include "common/http/http_client.h"
 #include "common/net/host_port.h"
 
 namespace tusk::cli {
 namespace {
 
-constexpr const char* kUsage =
+constexpr const char* kFsckUsage =
     "Usage: hdfs fsck <path> [-openforwrite] [-files [-blocks [-locations | -racks | "
     "-replicaDetails]]]\n"
     "\t<path>\tstart checking from this path\n"
@@ -37,7 +38,7 @@ constexpr std::string_view kNotYet[] = {"-move",
                                         "-replicate"};
 
 template <size_t N>
-bool Contains(const std::string_view (&words)[N], std::string_view word) {
+bool IsAmong(const std::string_view (&words)[N], std::string_view word) {
   return std::find(std::begin(words), std::end(words), word) != std::end(words);
 }
 
@@ -57,7 +58,7 @@ std::string PercentEncoded(std::string_view text) {
 }
 
 // Prints the report as it comes; gives its last line.
-StatusOr<std::string> PrintReport(const HostPort& server, const std::string& target) {
+StatusOr<std::string> PrintFsckReport(const HostPort& server, const std::string& target) {
   std::fprintf(stderr, "Connecting to namenode via http://%s%s\n", server.ToString().c_str(),
                target.c_str());
   HttpClient http;
@@ -96,7 +97,7 @@ Status CheckPath(const Configuration& conf, const std::string& path, std::string
       "/fsck?ugi=" + PercentEncoded(fs->user()) + parameters + "&path=" + PercentEncoded(resolved);
   Status error;
   for (const HostPort& server : servers) {
-    StatusOr<std::string> last = PrintReport(server, target);
+    StatusOr<std::string> last = PrintFsckReport(server, target);
     if (last.ok()) {
       *last_line = std::move(last).value();
       return Status::Ok();
@@ -110,27 +111,24 @@ int RunFsck(Invocation& invocation) {
   std::string path;
   std::string parameters;
   for (const std::string& word : invocation.args) {
-    if (Contains(kSupported, word)) {
-      std::string name = word.substr(1);
-      std::transform(name.begin(), name.end(), name.begin(),
-                     [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-      parameters += "&" + name + "=1";
-    } else if (Contains(kNotYet, word)) {
+    if (IsAmong(kSupported, word)) {
+      parameters += "&" + ToLower(word.substr(1)) + "=1";
+    } else if (IsAmong(kNotYet, word)) {
       std::fprintf(stderr, "fsck: option %s is not supported yet\n", word.c_str());
       return kExitError;
     } else if (word.starts_with("-")) {
-      std::fprintf(stderr, "fsck: Illegal option '%s'\n%s", word.c_str(), kUsage);
+      std::fprintf(stderr, "fsck: Illegal option '%s'\n%s", word.c_str(), kFsckUsage);
       return kExitUsage;
     } else if (path.empty()) {
       path = word;
     } else {
       std::fprintf(stderr, "fsck: can only operate on one path at a time '%s'\n%s", word.c_str(),
-                   kUsage);
+                   kFsckUsage);
       return kExitUsage;
     }
   }
   if (path.empty()) {
-    std::fputs(kUsage, stderr);
+    std::fputs(kFsckUsage, stderr);
     return kExitUsage;
   }
   std::string last_line;

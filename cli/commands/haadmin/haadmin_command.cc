@@ -201,7 +201,7 @@ struct HaCommand {
   Run run = nullptr;  // null: -help
 };
 
-constexpr HaCommand kCommands[] = {
+constexpr HaCommand kHaCommands[] = {
     {"-checkHealth", "<serviceId>",
      "Requests that the service perform a health check.\n"
      "The HAAdmin tool will exit with a non-zero exit code\n"
@@ -223,7 +223,7 @@ constexpr HaCommand kCommands[] = {
     {"-transitionToStandby", "<serviceId>", "Transitions the service into Standby state", 1,
      &TransitionToStandby},
 };
-constexpr const char* kUsage = "Usage: haadmin [-ns <nameserviceId>]";
+constexpr const char* kHaAdminUsage = "Usage: haadmin [-ns <nameserviceId>]";
 
 std::string Synopsis(const HaCommand& command) {
   std::string text(command.name);
@@ -232,8 +232,8 @@ std::string Synopsis(const HaCommand& command) {
 }
 
 int PrintUsage(std::FILE* out) {
-  std::fprintf(out, "%s\n", kUsage);
-  for (const HaCommand& command : kCommands) {
+  std::fprintf(out, "%s\n", kHaAdminUsage);
+  for (const HaCommand& command : kHaCommands) {
     std::fprintf(out, "    %s\n", Synopsis(command).c_str());
   }
   std::fputs(GenericOptionsText(), out);
@@ -241,9 +241,9 @@ int PrintUsage(std::FILE* out) {
 }
 
 const HaCommand* FindCommand(std::string_view name) {
-  const auto* const found = std::find_if(std::begin(kCommands), std::end(kCommands),
+  const auto* const found = std::find_if(std::begin(kHaCommands), std::end(kHaCommands),
                                          [&](const HaCommand& c) { return c.name == name; });
-  return found == std::end(kCommands) ? nullptr : found;
+  return found == std::end(kHaCommands) ? nullptr : found;
 }
 
 int Unknown(const std::string& word) {
@@ -264,7 +264,8 @@ int Help(const std::vector<std::string>& words) {
 
 int WrongArguments(const HaCommand& command) {
   std::fprintf(stderr, "%s: incorrect number of arguments\n%s %s\n",
-               std::string(command.name.substr(1)).c_str(), kUsage, Synopsis(command).c_str());
+               std::string(command.name.substr(1)).c_str(), kHaAdminUsage,
+               Synopsis(command).c_str());
   return kExitUsage;
 }
 

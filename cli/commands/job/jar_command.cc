@@ -15,12 +15,7 @@
 namespace tusk::cli {
 namespace {
 
-std::string Variable(const char* name) {
-  const char* const value = std::getenv(name);
-  return value == nullptr ? "" : value;
-}
-
-int Fail(const Invocation& invocation, const std::string& why) {
+int FailJar(const Invocation& invocation, const std::string& why) {
   std::fprintf(stderr, "%s: %s\n", invocation.program.c_str(), why.c_str());
   return kExitError;
 }
@@ -52,7 +47,7 @@ StatusOr<std::string> ClassPath(const Invocation& invocation) {
 int ExecJava(const Invocation& invocation, const char* main_class,
              const std::string& more_jars = "") {
   const auto path = ClassPath(invocation);
-  if (!path.ok()) return Fail(invocation, path.status().message());
+  if (!path.ok()) return FailJar(invocation, path.status().message());
   const std::string java_home = Variable("JAVA_HOME");
   std::vector<std::string> words = {java_home.empty() ? "java" : java_home + "/bin/java",
                                     "-Djava.net.preferIPv4Stack=true"};
@@ -66,8 +61,8 @@ int ExecJava(const Invocation& invocation, const char* main_class,
   argv.push_back(nullptr);
   ::execvp(argv[0], argv.data());
   const std::string why = std::strerror(errno);
-  return Fail(invocation,
-              "cannot run " + words[0] + ": " + why + "; install Java or set JAVA_HOME");
+  return FailJar(invocation,
+                 "cannot run " + words[0] + ": " + why + "; install Java or set JAVA_HOME");
 }
 
 // Libraries name hadoop-streaming.jar, or a streaming jar that need not exist. A user's own jar may
@@ -103,7 +98,7 @@ int RunDistCp(Invocation& invocation) {
 int RunClassPath(Invocation& invocation) {
   if (!invocation.args.empty()) return ExecJava(invocation, "org.apache.hadoop.util.Classpath");
   const auto path = ClassPath(invocation);
-  if (!path.ok()) return Fail(invocation, path.status().message());
+  if (!path.ok()) return FailJar(invocation, path.status().message());
   std::puts(path->c_str());
   return kExitOk;
 }

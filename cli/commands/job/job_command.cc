@@ -9,7 +9,7 @@
 namespace tusk::cli {
 namespace {
 
-constexpr const char* kUsage =
+constexpr const char* kJobUsage =
     "usage: %s [--mode disk|memory] [--name NAME] [-D key=value]... [-files A,B#NAME]\n"
     "         [-archives A,B#NAME] PROGRAM [ARGUMENTS]...\n"
     "  PROGRAM is the path of a program linked to libtusk, or a built-in one:\n"
@@ -36,7 +36,7 @@ int Usage(const Invocation& invocation, const std::string& complaint) {
   if (!complaint.empty()) {
     std::fprintf(stderr, "%s: %s\n", invocation.program.c_str(), complaint.c_str());
   }
-  std::fprintf(stderr, kUsage, invocation.program.c_str());
+  std::fprintf(stderr, kJobUsage, invocation.program.c_str());
   return kExitUsage;
 }
 
@@ -99,7 +99,7 @@ int RunJobRun(Invocation& invocation) {
       break;
     }
     if (option == "--help" || option == "-help" || option == "-h") {
-      std::printf(kUsage, invocation.program.c_str());
+      std::printf(kJobUsage, invocation.program.c_str());
       return kExitOk;
     }
     if (option == "--client") {

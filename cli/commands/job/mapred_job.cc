@@ -13,7 +13,7 @@ using mapreduce::JobClient;
 using mapreduce::ProgramReport;
 using mapreduce::ProgramStatus;
 
-constexpr const char* kUsage =
+constexpr const char* kMapredJobUsage =
     "Usage: job <command> <args>\n"
     "\t[-status <job-id>]\n"
     "\t[-counter <job-id> <group-name> <counter-name>]\n"
@@ -27,7 +27,7 @@ StatusOr<yarnlite::ApplicationId> ParseJob(const std::string& text) {
   return InvalidArgumentError("JobId string : " + text + " is not properly formed");
 }
 
-int Fail(const Status& status) {
+int FailAsHadoop(const Status& status) {
   std::fprintf(stderr, "%s\n", status.message().c_str());
   return kExitUsage;  // Hadoop's job command says -1
 }
@@ -57,7 +57,7 @@ std::string FirstCharacters(const std::string& text, int count) {
 
 int List(JobClient& client, bool all) {
   auto reports = client.List();
-  if (!reports.ok()) return Fail(reports.status());
+  if (!reports.ok()) return FailAsHadoop(reports.status());
   if (!all) {
     std::erase_if(*reports, [](const auto& report) { return yarnlite::IsFinal(report.state); });
   }
@@ -89,7 +89,7 @@ void PrintCounters(const mapreduce::Counters& counters) {
 
 int ShowStatus(JobClient& client, const yarnlite::ApplicationId& id) {
   const auto report = client.GetReport(id);
-  if (!report.ok()) return Fail(report.status());
+  if (!report.ok()) return FailAsHadoop(report.status());
   const ProgramStatus& status = report->status;
   std::printf("\nJob: %s\n", JobIdOf(id).c_str());
   std::printf("Job name: %s\n", status.name.c_str());
@@ -121,11 +121,11 @@ int ShowStatus(JobClient& client, const yarnlite::ApplicationId& id) {
 int ShowCounter(JobClient& client, const yarnlite::ApplicationId& id, const std::string& group,
                 const std::string& name) {
   const auto report = client.GetReport(id);
-  if (!report.ok()) return Fail(report.status());
+  if (!report.ok()) return FailAsHadoop(report.status());
   const auto value = report->status.counters.Find(group, name);
   if (!value.has_value()) {
-    return Fail(NotFoundError("there is no counter " + name + " in group " + group +
-                              "; mapred job -status " + JobIdOf(id) + " lists them"));
+    return FailAsHadoop(NotFoundError("there is no counter " + name + " in group " + group +
+                                      "; mapred job -status " + JobIdOf(id) + " lists them"));
   }
   std::printf("%lld\n", static_cast<long long>(*value));
   return kExitOk;
@@ -133,12 +133,12 @@ int ShowCounter(JobClient& client, const yarnlite::ApplicationId& id, const std:
 
 int Kill(JobClient& client, const yarnlite::ApplicationId& id) {
   const Status killed = client.Kill(id, "killed by " + client.user());
-  if (!killed.ok()) return Fail(killed);
+  if (!killed.ok()) return FailAsHadoop(killed);
   std::printf("Killed job %s\n", JobIdOf(id).c_str());
   return kExitOk;
 }
 
-bool NotYet(const std::string& option) {
+bool IsUnsupportedOption(const std::string& option) {
   static const std::set<std::string> known = {"-history",
                                               "-logs",
                                               "-events",
@@ -158,7 +158,7 @@ bool NotYet(const std::string& option) {
 int RunMapredJob(Invocation& invocation) {
   const std::vector<std::string>& args = invocation.args;
   const std::string option = args.empty() ? "" : args[0];
-  if (NotYet(option)) {
+  if (IsUnsupportedOption(option)) {
     std::fprintf(stderr, "%s: %s is not supported yet\n", invocation.program.c_str(),
                  option.c_str());
     return kExitError;
@@ -168,17 +168,17 @@ int RunMapredJob(Invocation& invocation) {
   const bool one = (option == "-status" || option == "-kill") && args.size() == 2;
   const bool counter = option == "-counter" && args.size() == 4;
   if (!list && !one && !counter) {
-    std::fputs(kUsage, stderr);
+    std::fputs(kMapredJobUsage, stderr);
     return kExitUsage;
   }
   yarnlite::ApplicationId id;
   if (!list) {
     const auto parsed = ParseJob(args[1]);
-    if (!parsed.ok()) return Fail(parsed.status());
+    if (!parsed.ok()) return FailAsHadoop(parsed.status());
     id = *parsed;
   }
   auto client = JobClient::Create(invocation.conf);
-  if (!client.ok()) return Fail(client.status());
+  if (!client.ok()) return FailAsHadoop(client.status());
   if (list) return List(**client, args.size() == 2);
   if (counter) return ShowCounter(**client, id, args[2], args[3]);
   return option == "-kill" ? Kill(**client, id) : ShowStatus(**client, id);

@@ -14,7 +14,7 @@
 namespace tusk::cli {
 namespace {
 
-constexpr const char* kUsage =
+constexpr const char* kStreamingUsage =
     "Usage: mapred streaming [generic options] [options]\n"
     "  -input          <path> ... DFS input file(s) for the map step\n"
     "  -output         <path> DFS output directory for the reduce step\n"
@@ -38,9 +38,9 @@ constexpr const char* kUsage =
     "  -verbose        shows the job's settings\n"
     "  -D              <key>=<value> mapreduce.job.name, tusk.job.mode=disk|memory and so on\n";
 
-int Fail(const Invocation& invocation, const Status& status, bool usage) {
+int FailStreaming(const Invocation& invocation, const Status& status, bool usage) {
   std::fprintf(stderr, "%s: %s\n", invocation.program.c_str(), status.message().c_str());
-  if (usage) std::fputs(kUsage, stderr);
+  if (usage) std::fputs(kStreamingUsage, stderr);
   return kExitError;
 }
 
@@ -92,10 +92,11 @@ void ShowSettings(const Configuration& conf) {
 
 int Submit(Invocation& invocation) {
   const auto words = TakeClusterOptions(&invocation);
-  if (!words.ok()) return Fail(invocation, words.status(), /*usage=*/true);
+  if (!words.ok()) return FailStreaming(invocation, words.status(), /*usage=*/true);
   const auto parsed = mapreduce::ParseStreamingArguments(*words);
   if (!parsed.ok()) {
-    return Fail(invocation, parsed.status(), parsed.status().code() == Code::kInvalidArgument);
+    return FailStreaming(invocation, parsed.status(),
+                         parsed.status().code() == Code::kInvalidArgument);
   }
   Configuration& conf = invocation.conf;
   for (const auto& [key, value] : parsed->options.values()) conf.Set(key, value, "-D");
@@ -107,7 +108,7 @@ int Submit(Invocation& invocation) {
   mapreduce::AddSettings(conf.All(), &all);
   Status status = mapreduce::CheckStreamingOptions(all);
   if (status.ok()) status = SetMemory(&conf);
-  if (!status.ok()) return Fail(invocation, status, /*usage=*/false);
+  if (!status.ok()) return FailStreaming(invocation, status, /*usage=*/false);
   for (const std::string& warning : mapreduce::StreamingWarnings(all)) {
     std::fprintf(stderr, "%s: warning: %s\n", invocation.program.c_str(), warning.c_str());
   }
@@ -120,11 +121,11 @@ int Submit(Invocation& invocation) {
   }
   for (const std::string& file : parsed->files) {
     status = files.Add(file, /*archive=*/false, &submission);
-    if (!status.ok()) return Fail(invocation, status, /*usage=*/false);
+    if (!status.ok()) return FailStreaming(invocation, status, /*usage=*/false);
   }
   for (const std::string& archive : parsed->archives) {
     status = files.Add(archive, /*archive=*/true, &submission);
-    if (!status.ok()) return Fail(invocation, status, /*usage=*/false);
+    if (!status.ok()) return FailStreaming(invocation, status, /*usage=*/false);
   }
   submission.program = FindProgram("streaming");
   submission.hide_program = true;
@@ -140,7 +141,7 @@ int Submit(Invocation& invocation) {
 int RunMapredStreaming(Invocation& invocation) {
   const std::string first = invocation.args.empty() ? "" : invocation.args[0];
   if (first == "-help" || first == "-info" || first == "--help") {
-    std::fputs(kUsage, stdout);
+    std::fputs(kStreamingUsage, stdout);
     return kExitOk;
   }
   return Submit(invocation);

@@ -13,11 +13,6 @@
 namespace tusk::cli {
 namespace {
 
-std::string Variable(const char* name) {
-  const char* value = std::getenv(name);
-  return value == nullptr ? "" : value;
-}
-
 // Whether PYSPARK_DRIVER_PYTHON names a program that gives a prompt or notebooks, and that is not
 // to run this command itself. IPython can run a script too, which is left to it.
 bool IsFrontEnd(const std::string& program, const std::string& command) {

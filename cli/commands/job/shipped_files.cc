@@ -12,6 +12,7 @@
 #include <sstream>
 
 #include "common/base/hex.h"
+#include "common/base/path.h"
 #include "mapreduce/streaming/line_protocol.h"
 #include "mapreduce/streaming/windows_text.h"
 
@@ -19,10 +20,6 @@ namespace tusk::cli {
 namespace {
 
 constexpr int64_t kMostScriptBytes = 16 << 20;  // what is larger is no script
-
-std::string BaseName(const std::string& path) {
-  return path.substr(path.rfind('/') + 1);
-}
 
 bool Exists(const std::string& path) {
   return ::access(path.c_str(), F_OK) == 0;

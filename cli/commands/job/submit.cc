@@ -20,11 +20,6 @@
 namespace tusk::cli {
 namespace {
 
-int Fail(const std::string& called_as, const Status& status) {
-  std::fprintf(stderr, "%s: %s\n", called_as.c_str(), status.message().c_str());
-  return kExitError;
-}
-
 // Names that the tasks would not know, of an encoding or a codec.
 Status CheckFormats(const Configuration& conf) {
   ASSIGN_OR_RETURN(const std::string encoding, conf.Get(keys::kInputEncoding));

@@ -1,11 +1,11 @@
 #include "cli/commands/yarn/container_logs.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 #include <ctime>
 #include <tuple>
 
+#include "common/base/text.h"
 #include "common/http/http_client.h"
 #include "common/net/host_port.h"
 
@@ -20,28 +20,13 @@ std::string ContainerLine(const ContainerLog& log) {
 }
 
 // Java's "EEE MMM dd HH:mm:ss Z yyyy".
-std::string TimeText(int64_t millis) {
+std::string LogTimeText(int64_t millis) {
   const std::time_t seconds = millis / 1000;
   std::tm local{};
   localtime_r(&seconds, &local);
   char text[64];
   std::strftime(text, sizeof(text), "%a %b %d %H:%M:%S %z %Y", &local);
   return text;
-}
-
-std::vector<std::string_view> Split(std::string_view text, char separator) {
-  std::vector<std::string_view> parts;
-  while (!text.empty()) {
-    const size_t at = std::min(text.find(separator), text.size());
-    parts.push_back(text.substr(0, at));
-    text.remove_prefix(std::min(at + 1, text.size()));
-  }
-  return parts;
-}
-
-bool ParseInteger(std::string_view text, int64_t* out) {
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), *out);
-  return error == std::errc() && end == text.data() + text.size();
 }
 
 StatusOr<std::string> Get(HttpClient* client, const std::string& http_address,
@@ -59,12 +44,12 @@ StatusOr<std::string> Get(HttpClient* client, const std::string& http_address,
 
 StatusOr<std::vector<ContainerLog>> ParseLogList(std::string_view text, const NodeReport& node) {
   std::vector<ContainerLog> logs;
-  for (const std::string_view line : Split(text, '\n')) {
+  for (const std::string& line : SplitNonEmpty(text, '\n')) {
     const auto fields = Split(line, '\t');
     ContainerLog log;
-    if (fields.size() != 4 || !ParseInteger(fields[2], &log.size_bytes) ||
-        !ParseInteger(fields[3], &log.modified_ms)) {
-      return InternalError("not a list of logs: " + std::string(line));
+    if (fields.size() != 4 || !ParseInto(fields[2], &log.size_bytes) ||
+        !ParseInto(fields[3], &log.modified_ms)) {
+      return InternalError("not a list of logs: " + line);
     }
     ASSIGN_OR_RETURN(log.container, ContainerId::Parse(fields[0]));
     log.name = fields[1];
@@ -100,7 +85,7 @@ std::vector<ContainerLog> FindLogs(const std::vector<NodeReport>& nodes,
 std::string LogHeading(const ContainerLog& log) {
   const std::string container = ContainerLine(log);
   return container + "\nLogAggregationType: LOCAL\n" + std::string(container.size(), '=') +
-         "\nLogType:" + log.name + "\nLogLastModifiedTime:" + TimeText(log.modified_ms) +
+         "\nLogType:" + log.name + "\nLogLastModifiedTime:" + LogTimeText(log.modified_ms) +
          "\nLogLength:" + std::to_string(log.size_bytes) + "\nLogContents:\n";
 }
 

@@ -1,7 +1,6 @@
 #include "cli/commands/yarn/logs_command.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 #include <limits>
 #include <optional>
@@ -12,6 +11,7 @@
 
 #include "cli/commands/yarn/container_logs.h"
 #include "cli/commands/yarn/yarn_connection.h"
+#include "common/base/text.h"
 #include "common/config/configuration.h"
 #include "common/io/env.h"
 
@@ -24,7 +24,7 @@ using yarnlite::ContainerId;
 using yarnlite::NodeState;
 using yarnlite::YarnClient;
 
-constexpr const char* kUsage =
+constexpr const char* kLogsUsage =
     "usage: yarn logs -applicationId <application ID> [OPTIONS]\n"
     " -applicationAttemptId <ID>    of this attempt only\n"
     " -containerId <container ID>   of this container only\n"
@@ -60,9 +60,7 @@ struct Wanted {
 };
 
 StatusOr<int64_t> Number(const std::string& option, const std::string& text) {
-  int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error == std::errc() && end == text.data() + text.size()) return number;
+  if (const auto number = ParseNumber<int64_t>(text)) return *number;
   return InvalidArgumentError(option + " " + text + ": expected a number");
 }
 
@@ -200,14 +198,14 @@ int RunLogs(Invocation& invocation) {
   for (size_t i = 0; i < args.size(); i += 2) {
     const std::string& word = args[i];
     if (word == "-help") {
-      std::fputs(kUsage, stdout);
+      std::fputs(kLogsUsage, stdout);
       return kExitOk;
     }
     const bool has_value = i + 1 < args.size();
     const Status taken = Take(word, has_value ? args[i + 1] : "", &wanted);
-    if (taken.code() == Code::kNotFound) return Unknown("logs", word, kUsage, kNotYet);
+    if (taken.code() == Code::kNotFound) return Unknown("logs", word, kLogsUsage, kNotYet);
     if (!has_value) {
-      std::fprintf(stderr, "logs: %s needs a value\n%s", word.c_str(), kUsage);
+      std::fprintf(stderr, "logs: %s needs a value\n%s", word.c_str(), kLogsUsage);
       return kExitUsage;
     }
     if (!taken.ok()) return Complain("logs", taken);
@@ -217,7 +215,7 @@ int RunLogs(Invocation& invocation) {
     std::fprintf(stderr,
                  "None of applicationId, appAttemptId and containerId is available,  one of them "
                  "must be specified.\n%s",
-                 kUsage);
+                 kLogsUsage);
     return kExitUsage;
   }
   const auto client = ConnectYarn(invocation);

@@ -15,7 +15,7 @@ std::string Right(const std::string& text, size_t width) {
   return text.size() >= width ? text : std::string(width - text.size(), ' ') + text;
 }
 
-std::string Percent(float progress) {
+std::string ProgressText(float progress) {
   char text[32];
   std::snprintf(text, sizeof(text), "%.2f", static_cast<double>(progress) * 100);
   std::string percent = text;
@@ -109,7 +109,7 @@ std::string ApplicationTable(const std::vector<ApplicationReport>& reports) {
     table += line(report.id.ToString(), report.name, report.type, report.user, report.queue,
                   std::string(yarnlite::ApplicationStateName(report.state)),
                   std::string(yarnlite::FinalStatusName(report.final_status)),
-                  Percent(report.progress), report.original_tracking_url);
+                  ProgressText(report.progress), report.original_tracking_url);
   }
   return table;
 }
@@ -124,7 +124,7 @@ std::string ApplicationStatus(const ApplicationReport& report) {
   lines.Add("Application Priority", std::to_string(report.priority));
   lines.Add("Start-Time", std::to_string(report.start_time_ms));
   lines.Add("Finish-Time", std::to_string(report.finish_time_ms));
-  lines.Add("Progress", Percent(report.progress));
+  lines.Add("Progress", ProgressText(report.progress));
   lines.Add("State", std::string(yarnlite::ApplicationStateName(report.state)));
   lines.Add("Final-State", std::string(yarnlite::FinalStatusName(report.final_status)));
   lines.Add("Tracking-URL", report.original_tracking_url);

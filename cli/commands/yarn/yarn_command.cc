@@ -12,6 +12,7 @@
 #include "cli/commands/yarn/logs_command.h"
 #include "cli/commands/yarn/report_text.h"
 #include "cli/commands/yarn/yarn_connection.h"
+#include "common/base/text.h"
 #include "common/config/configuration.h"
 
 namespace tusk::cli {
@@ -45,24 +46,18 @@ std::vector<std::string> Words(const std::string& list) {
   return SplitList(list);
 }
 
-std::string Upper(std::string text) {
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](unsigned char c) { return std::toupper(c); });
-  return text;
-}
-
 // ---- application
 
 StatusOr<std::set<ApplicationState>> ParseStates(const std::string& text) {
   std::set<ApplicationState> states;
   for (const std::string& word : Words(text)) {
-    if (Upper(word) == "ALL") {
+    if (ToUpper(word) == "ALL") {
       for (int i = 1; i <= static_cast<int>(ApplicationState::kKilled); ++i) {
         states.insert(static_cast<ApplicationState>(i));
       }
       return states;
     }
-    ASSIGN_OR_RETURN(const ApplicationState state, yarnlite::ParseApplicationState(Upper(word)));
+    ASSIGN_OR_RETURN(const ApplicationState state, yarnlite::ParseApplicationState(ToUpper(word)));
     states.insert(state);
   }
   return states;
@@ -155,7 +150,7 @@ int RunApplication(Invocation& invocation) {
       }
       filter.states = *states;
     } else if (word == "-appTypes" && has_value) {
-      for (const std::string& type : Words(args[++i])) filter.types.insert(Upper(type));
+      for (const std::string& type : Words(args[++i])) filter.types.insert(ToUpper(type));
     } else if (word == "-appTags" && has_value) {
       for (const std::string& tag : Words(args[++i])) filter.tags.insert(tag);
     } else if (!word.starts_with('-') && !verb.empty() && verb != "-list") {
@@ -224,7 +219,7 @@ int RunNode(Invocation& invocation) {
     } else if (word == "-states" && has_value) {
       states.clear();
       for (const std::string& name : Words(args[++i])) {
-        const auto state = yarnlite::ParseNodeState(Upper(name));
+        const auto state = yarnlite::ParseNodeState(ToUpper(name));
         if (!state.ok()) {
           std::fprintf(stderr, "node: %s\n", state.status().message().c_str());
           return kExitUsage;

@@ -1,9 +1,9 @@
 #include "mapreduce/engine/runner/task_runner.h"
 
-#include <charconv>
 #include <utility>
 
 #include "common/base/log.h"
+#include "common/base/text.h"
 #include "mapreduce/engine/plan/local_directories.h"
 
 namespace tusk::mapreduce {
@@ -23,11 +23,8 @@ Overloaded(Ts...) -> Overloaded<Ts...>;
 template <class Options>
 Duration TaskTimeout(const Options& options) {
   const auto it = options.find("mapreduce.task.timeout");
-  int64_t millis = 0;
-  if (it != options.end()) {
-    std::from_chars(it->second.data(), it->second.data() + it->second.size(), millis);
-  }
-  return std::chrono::milliseconds(millis);
+  if (it == options.end()) return std::chrono::milliseconds(0);
+  return std::chrono::milliseconds(ParseNumber<int64_t>(Trim(it->second)).value_or(0));
 }
 
 }  // namespace

@@ -21,7 +21,7 @@ constexpr uint64_t kCombineFrom = 256;
 // first of a set that is complete soon.
 constexpr uint64_t kGiveUpFrom = 4096;
 // Groups that are read soon are asked for this many before: the order of keys is none of places.
-constexpr size_t kReadAhead = 4;
+constexpr size_t kTableReadAhead = 4;
 constexpr uint64_t kLargestGroup = uint64_t{1} << 31;
 
 constexpr uint64_t RoundUp(uint64_t bytes) {
@@ -91,9 +91,9 @@ class CombineTable::Source final : public RecordSource {
   bool Next() override {
     while (!values_.Next(&record_.value)) {
       if (next_ == end_) return false;
-      if (next_ + kReadAhead < end_) {
+      if (next_ + kTableReadAhead < end_) {
         __builtin_prefetch(
-            table_->GroupAt(static_cast<uint32_t>(table_->order_[next_ + kReadAhead].place)));
+            table_->GroupAt(static_cast<uint32_t>(table_->order_[next_ + kTableReadAhead].place)));
       }
       const Group& group = *table_->GroupAt(static_cast<uint32_t>(table_->order_[next_++].place));
       record_.key = table_->KeyOf(group);

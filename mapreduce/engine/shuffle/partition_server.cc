@@ -4,9 +4,9 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <charconv>
 #include <ctime>
 
+#include "common/base/text.h"
 #include "common/io/process_disk.h"
 #include "common/security/request_signature.h"
 
@@ -19,7 +19,7 @@ Status CheckSignature(const HttpRequest& request, const std::string& secret,
                       const std::string& host_port) {
   const std::string_view time = request.headers.Get(kSignatureTimeHeader);
   int64_t unix_seconds = 0;
-  if (std::from_chars(time.data(), time.data() + time.size(), unix_seconds).ec != std::errc()) {
+  if (!ParseInto(time, &unix_seconds)) {
     return UnauthenticatedError("the request carries no time");
   }
   return VerifyRequest(secret,

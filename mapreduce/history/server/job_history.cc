@@ -4,16 +4,13 @@
 
 #include "client/shared_directory.h"
 #include "common/base/log.h"
+#include "common/base/path.h"
 
 namespace tusk::mapreduce {
 namespace {
 
 constexpr int64_t kLargestReport = 4 << 20;
 constexpr size_t kLongestName = 200;
-
-std::string NameOf(const FileEntry& entry) {
-  return entry.path.substr(entry.path.rfind('/') + 1);
-}
 
 bool IsApplicationId(std::string_view name) {
   constexpr std::string_view kPrefix = "application_";
@@ -38,7 +35,7 @@ Status JobHistory::Scan() {
 Status JobHistory::ScanDone() {
   ASSIGN_OR_RETURN(const std::vector<FileEntry> kept, List(options_.done_directory));
   for (const FileEntry& entry : kept) {
-    const std::string id = NameOf(entry);
+    const std::string id = BaseName(entry.path);
     if (!IsApplicationId(id)) continue;
     if (IsTooOld(entry.status)) {
       IgnoreError(file_system_->Delete(entry.path, /*recursive=*/false).status(),
@@ -59,7 +56,7 @@ Status JobHistory::ScanStaging() {
     const auto applications = List(user.path + "/.staging");
     if (!applications.ok()) continue;
     for (const FileEntry& application : *applications) {
-      const std::string id = NameOf(application);
+      const std::string id = BaseName(application.path);
       if (!IsApplicationId(id) || Knows(id) || IsTooOld(application.status)) continue;
       if (Status kept = Keep(id, application.path + "/report"); !kept.ok()) status = kept;
     }

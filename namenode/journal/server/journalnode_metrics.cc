@@ -13,7 +13,7 @@ namespace {
 using Report = JournalHost::Report;
 
 constexpr char kService[] = "JournalNode";
-constexpr Duration kTick = std::chrono::seconds(1);
+constexpr Duration kSampleInterval = std::chrono::seconds(1);
 
 // {"ns1":{"Formatted":"true"}}, as Hadoop has it.
 std::string JournalsStatus(const JournalHost& host) {
@@ -33,7 +33,7 @@ JournalnodeMetrics::JournalnodeMetrics(Dependencies dependencies)
       process_(AddProcessBean(deps_.registry, kService)),
       info_(AddInfoBean()) {
   Tick();
-  timer_ = deps_.timer->Every(kTick, [this] { Tick(); });
+  timer_ = deps_.timer->Every(kSampleInterval, [this] { Tick(); });
 }
 
 void JournalnodeMetrics::Tick() {

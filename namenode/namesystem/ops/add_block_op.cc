@@ -21,7 +21,7 @@ void ToRecord(const BlockEntry& entry, proto::edits::BlockRecord* out) {
 }
 
 template <class Op>
-void SetPipeline(const std::vector<ReplicaTarget>& targets, Op* out) {
+void RecordPipeline(const std::vector<ReplicaTarget>& targets, Op* out) {
   for (const ReplicaTarget& target : targets) {
     auto* const node = out->add_pipeline();
     node->set_datanode_uuid(target.node.id.uuid);
@@ -131,7 +131,7 @@ StatusOr<std::optional<LocatedBlock>> Namesystem::AllocateBlock(const Caller& ca
     auto* const update = op.mutable_update_last_block();
     update->set_inode_id(file->id.value());
     ToRecord(again, update->mutable_block());
-    SetPipeline(targets, update);
+    RecordPipeline(targets, update);
     RETURN_IF_ERROR(Log(&op));
     return std::optional(
         blocks_->Describe(again.ToBlock(), state_.directory.FileLength(*file), targets));
@@ -150,7 +150,7 @@ StatusOr<std::optional<LocatedBlock>> Namesystem::AllocateBlock(const Caller& ca
   fresh.id = BlockId(state_.last_block.value() + 1);
   fresh.generation_stamp = GenerationStamp(state_.last_generation_stamp.value() + 1);
   ToRecord(fresh, add->mutable_block());
-  SetPipeline(targets, add);
+  RecordPipeline(targets, add);
   RETURN_IF_ERROR(Log(&op));
   return std::optional(
       blocks_->Describe(fresh.ToBlock(), state_.directory.FileLength(*file), targets));

@@ -12,7 +12,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr Duration kTick = milliseconds(20);
+constexpr Duration kLinkTick = milliseconds(20);
 constexpr Duration kFirstBackOff = milliseconds(100);
 constexpr Duration kLongestBackOff = milliseconds(1000);
 constexpr Duration kGoodbye = milliseconds(500);
@@ -35,7 +35,7 @@ ResourceManagerLink::~ResourceManagerLink() {
 }
 
 void ResourceManagerLink::Start() {
-  tick_ = timer_->Every(kTick, [this] { Tick(); });
+  tick_ = timer_->Every(kLinkTick, [this] { Tick(); });
 }
 
 void ResourceManagerLink::Stop() {

@@ -12,10 +12,10 @@
 namespace tusk::yarnlite {
 namespace {
 
-constexpr size_t kPieceBytes = 1 << 20;
+constexpr size_t kDownloadPieceBytes = 1 << 20;
 
 Status CopyTo(FileReader* from, int fd, const std::string& name) {
-  std::vector<char> piece(kPieceBytes);
+  std::vector<char> piece(kDownloadPieceBytes);
   for (;;) {
     ASSIGN_OR_RETURN(const size_t count, from->Read(piece.data(), piece.size()));
     if (count == 0) return Status::Ok();

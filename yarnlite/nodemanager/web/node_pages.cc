@@ -4,9 +4,9 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <charconv>
 #include <string>
 
+#include "common/base/text.h"
 #include "common/http/html.h"
 #include "yarnlite/nodemanager/logs.h"
 
@@ -68,9 +68,7 @@ HttpResponse LogText(const NodeManager& core, HttpRequest& request) {
   if (::fstat(fd, &info) != 0) return HttpResponse::Error(ErrnoError("stat", errno));
   // Both may count from the file's end.
   const auto place = [&](const char* name, int64_t otherwise) {
-    const std::string_view text = request.Query(name);
-    int64_t at = otherwise;
-    std::from_chars(text.data(), text.data() + text.size(), at);
+    int64_t at = ParseNumber<int64_t>(request.Query(name)).value_or(otherwise);
     if (at < 0) at += info.st_size;
     return std::clamp<int64_t>(at, 0, info.st_size);
   };

@@ -31,7 +31,7 @@ namespace {
 
 using namespace proto::yarn;  // NOLINT: only messages of this protocol
 
-constexpr const char* kProtocol = "org.apache.hadoop.yarn.api.ApplicationClientProtocolPB";
+constexpr const char* kClientProtocol = "org.apache.hadoop.yarn.api.ApplicationClientProtocolPB";
 
 class ApplicationClientService {
  public:
@@ -232,7 +232,7 @@ class ApplicationClientService {
 RpcProtocol MakeApplicationClientProtocol(ResourceManager* core) {
   using Service = ApplicationClientService;
   auto service = std::make_shared<Service>(core);
-  RpcProtocol protocol(kProtocol);
+  RpcProtocol protocol(kClientProtocol);
   // Each handler keeps the service alive.
   const auto on = [&]<class In, class Out>(const char* name,
                                            Status (Service::*handler)(RpcCall&, const In&, Out*)) {

@@ -12,7 +12,7 @@ namespace {
 
 using namespace proto::yarn;  // NOLINT: only messages of this protocol
 
-constexpr const char* kProtocol = "org.apache.hadoop.yarn.api.ApplicationMasterProtocolPB";
+constexpr const char* kMasterProtocol = "org.apache.hadoop.yarn.api.ApplicationMasterProtocolPB";
 
 StatusOr<ApplicationAttemptId> CallerOf(const RpcCall& call) {
   if (!call.peer().token_authenticated) {
@@ -121,7 +121,7 @@ Status Finish(ResourceManager* core, RpcCall& call, const FinishApplicationMaste
 }  // namespace
 
 RpcProtocol MakeApplicationMasterProtocol(ResourceManager* core) {
-  RpcProtocol protocol(kProtocol);
+  RpcProtocol protocol(kMasterProtocol);
   protocol.Register<RegisterApplicationMasterRequestProto, RegisterApplicationMasterResponseProto>(
       "registerApplicationMaster",
       [core](RpcCall& call, const auto& in, auto* out) { return Register(core, call, in, out); });

@@ -4,7 +4,7 @@
 #include <thread>
 
 #include "common/http/http_client.h"
-#include "yarnlite/resourcemanager/core_fixture.h"
+#include "yarnlite/resourcemanager/testing/core_fixture.h"
 #include "yarnlite/resourcemanager/web/cluster_pages.h"
 #include "yarnlite/resourcemanager/web/tracking_url.h"
 

@@ -1,12 +1,12 @@
 #include "yarnlite/resourcemanager/web/cluster_pages.h"
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "common/base/text.h"
 #include "common/http/html.h"
 #include "yarnlite/resourcemanager/web/application_proxy.h"
 #include "yarnlite/resourcemanager/web/json_object.h"
@@ -163,12 +163,8 @@ std::string MetricsJson(const ResourceManager& core) {
 bool Wants(const HttpRequest& request, const char* name, std::string_view value) {
   const std::string_view wanted = request.Query(name);
   if (wanted.empty()) return true;
-  for (size_t at = 0; at <= wanted.size();) {
-    const size_t comma = std::min(wanted.find(',', at), wanted.size());
-    const std::string_view one = wanted.substr(at, comma - at);
-    const auto same = [](char a, char b) { return std::toupper(a) == std::toupper(b); };
-    if (std::equal(one.begin(), one.end(), value.begin(), value.end(), same)) return true;
-    at = comma + 1;
+  for (const std::string_view one : Split(wanted, ',')) {
+    if (EqualsIgnoringCase(one, value)) return true;
   }
   return false;
 }
@@ -183,9 +179,7 @@ bool WantsOneOf(const HttpRequest& request, const char* name, const std::set<std
 StatusOr<int64_t> NumberOf(const HttpRequest& request, const char* name, int64_t fallback) {
   const std::string_view text = request.Query(name);
   if (text.empty()) return fallback;
-  int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error == std::errc() && end == text.data() + text.size() && number >= 0) return number;
+  if (const auto number = ParseNumberWithin<int64_t>(text, 0)) return *number;
   return InvalidArgumentError(std::string(name) + " must be a number, not " + std::string(text));
 }
 

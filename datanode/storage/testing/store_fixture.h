@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "common/concurrent/mutex.h"
-#include "common/kv/memory_store.h"
+#include "common/kv/testing/memory_store.h"
 #include "common/testing/fault_env.h"
 #include "common/testing/manual_executor.h"
 #include "common/testing/status_matchers.h"

@@ -1,4 +1,4 @@
-#include "common/kv/memory_store.h"
+#include "common/kv/testing/memory_store.h"
 
 namespace tusk {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "common/testing/temp_dir.h"
-#include "datanode/storage/store_fixture.h"
+#include "datanode/storage/testing/store_fixture.h"
 #include "datanode/transfer/xceiver_server.h"
 
 namespace tusk::datanode {

@@ -5,9 +5,9 @@
 #include <optional>
 #include <utility>
 
-#include "namenode/edits/memory_journal.h"
+#include "namenode/edits/testing/memory_journal.h"
 #include "namenode/ha/ha_role.h"
-#include "namenode/namesystem/namesystem_fixture.h"
+#include "namenode/namesystem/testing/namesystem_fixture.h"
 
 namespace tusk::namenode {
 

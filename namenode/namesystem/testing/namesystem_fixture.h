@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "common/io/frame_file.h"
-#include "common/kv/memory_store.h"
+#include "common/kv/testing/memory_store.h"
 #include "common/testing/fake_clock.h"
 #include "common/testing/fault_env.h"
 #include "common/testing/manual_executor.h"
@@ -18,7 +18,7 @@
 #include "common/testing/test_seed.h"
 #include "namenode/edits/local_journal.h"
 #include "namenode/edits/open_log.h"
-#include "namenode/edits/shared_store.h"
+#include "namenode/edits/testing/shared_store.h"
 #include "namenode/namesystem/namesystem.h"
 
 namespace tusk::namenode {
