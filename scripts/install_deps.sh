@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Installs what Tusk needs from Debian 12, as far as it is missing: install_deps.sh [--build|--deep] [--dry-run]
+# Installs what Tusk needs from Debian 12, as far as it is missing: install_deps.sh [--build|--demo|--deep] [--dry-run]
 #   (nothing)   what building and testing need
 #   --build     only what building a package needs
+#   --demo      that, and a quicker linker
 #   --deep      also what `./check --deep` needs: clang 19 for sanitizers, analysis and fuzzers
 #   --dry-run   only says what is missing; exit code 1 when something is
 # Works as root or with sudo. Runs apt-get only when something is missing.
@@ -23,21 +24,23 @@ packages=(
   # the build fetches cloudpickle with these
   python3-pip ca-certificates
 )
-developing=(ccache mold git clang-format-19 libgtest-dev libgmock-dev procps python3-venv zsh)
+developing=(mold git clang-format-19 libgtest-dev libgmock-dev procps python3-venv zsh)
 deep=(clang-19 libclang-rt-19-dev llvm-19 debootstrap)
 
 dry_run=no
 for option in "$@"; do
   case $option in
     --build) developing=() ;;
+    --demo) developing=(mold) ;;
     --deep) packages+=("${deep[@]}") ;;
     --dry-run) dry_run=yes ;;
     *) echo "install_deps.sh: unknown option $option" >&2; exit 2 ;;
   esac
 done
 packages+=("${developing[@]}")
-# The pages' test needs a browser. Like the stock clients, it comes only where no test may be skipped.
-if [ "${TUSK_REQUIRE_COMPAT:-0}" = 1 ]; then packages+=(chromium); fi
+# The pages' test needs a browser. Like the stock clients and the linters, it comes only where no check
+# may be skipped.
+if [ "${TUSK_REQUIRE_COMPAT:-0}" = 1 ] && [ ${#developing[@]} -gt 1 ]; then packages+=(chromium clang-tidy-19); fi
 
 if ! command -v dpkg-query >/dev/null; then
   echo "install_deps.sh: this is not Debian; it needs: ${packages[*]}" >&2
