@@ -1,21 +1,30 @@
 #include "common/http/html.h"
 
 #include <cstdio>
+#include <utility>
 
 #include "common/base/check.h"
+#include "common/base/installation.h"
+#include "common/base/text.h"
 
 namespace tusk {
 namespace {
 
 constexpr char kStyleSheet[] = R"(
 :root { color-scheme: light dark; --ink: #1b1f24; --soft: #5d6776; --rule: #d5dae0; --page: #fff;
-        --panel: #f3f5f8; --link: #1a5fb4; --good: #17752f; --bad: #c01c28; }
+        --panel: #f3f5f8; --link: #1a5fb4; --good: #17752f; --bad: #c01c28; --warn: #8a5a00; }
 @media (prefers-color-scheme: dark) {
   :root { --ink: #e4e7eb; --soft: #98a2b0; --rule: #3a414b; --page: #15181c; --panel: #20252b;
-          --link: #78aeed; --good: #6fd08c; --bad: #ff7b72; }
+          --link: #78aeed; --good: #6fd08c; --bad: #ff7b72; --warn: #e3b341; }
 }
 body { font: 16px/1.5 system-ui, sans-serif; color: var(--ink); background: var(--page);
        max-width: 1100px; margin: 2em auto; padding: 0 1em; overflow-wrap: break-word; }
+header { display: flex; flex-wrap: wrap; align-items: baseline; gap: 0 2em; margin-top: -1.2em;
+         border-bottom: 1px solid var(--rule); }
+header small { color: var(--soft); }
+nav { display: flex; flex-wrap: wrap; gap: 0 1.1em; }
+nav a { padding: 0.4em 0; text-decoration: none; }
+nav a[aria-current] { color: var(--ink); font-weight: 600; box-shadow: 0 2px var(--link); }
 h1 { margin-bottom: 0.2em; font-size: 1.7em; }
 h2 { margin-top: 1.8em; font-size: 1.25em; border-bottom: 1px solid var(--rule); }
 h3 { margin-bottom: 0.3em; font-size: 1em; }
@@ -23,6 +32,11 @@ a { color: var(--link); }
 pre { white-space: pre-wrap; } td pre { margin: 0; }
 .subtitle { color: var(--soft); margin-top: 0.2em; }
 .good { color: var(--good); } .bad { color: var(--bad); }
+.state { padding: 0.1em 0.45em; border: 1px solid; border-radius: 4px; font-size: 0.8em;
+         text-transform: uppercase; white-space: nowrap; color: var(--soft); }
+.state.good { color: var(--good); } .state.busy { color: var(--link); }
+.state.warn { color: var(--warn); }
+.state.bad { color: #fff; background: #c01c28; border-color: #c01c28; }
 .finding { background: var(--panel); border-left: 4px solid var(--link); padding: 0.6em 1em; }
 .finding.skew { border-color: var(--bad); }
 .whole { white-space: nowrap; }
@@ -50,7 +64,7 @@ constexpr char kDocument[] = R"(<!DOCTYPE html>
 <style>{}</style>
 </head>
 <body>
-<h1>{}</h1>
+{}<h1>{}</h1>
 {}</body>
 </html>
 )";
@@ -59,6 +73,32 @@ Html RowOf(const char* cell_pattern, const std::vector<Html>& cells) {
   Html row;
   for (const Html& cell : cells) row += Markup(cell_pattern, {cell});
   return Markup("<tr>{}</tr>\n", {row});
+}
+
+const char* StyleOfState(std::string_view state) {
+  constexpr std::pair<const char*, std::string_view> kWordsOfStyle[] = {
+      {"good", "succeeded finished live active healthy registered"},
+      {"busy", "running"},
+      {"warn", "killed decommissioning decommissioned stale"},
+      {"bad", "failed lost dead unhealthy unreachable corrupt missing"}};
+  for (const auto& [style, words] : kWordsOfStyle) {
+    for (const std::string_view word : Split(words, ' ')) {
+      if (EqualsIgnoringCase(word, state)) return style;
+    }
+  }
+  return "idle";
+}
+
+Html HeaderBar(const PageHeader& header) {
+  if (header.links.empty()) return {};
+  Html links;
+  for (const PageHeader::Link& link : header.links) {
+    links += Markup(
+        link.current ? "<a href=\"{}\" aria-current=\"true\">{}</a>\n" : "<a href=\"{}\">{}</a>\n",
+        {link.url, link.label});
+  }
+  return Markup("<header><span><b>Tusk</b> <small>{}</small></span>\n<nav>\n{}</nav></header>\n",
+                {InstalledVersion(), links});
 }
 
 }  // namespace
@@ -131,12 +171,22 @@ Html HtmlTable(const std::vector<Html>& header, const Html& rows) {
                 {header.empty() ? Html() : RowOf("<th>{}</th>", header), rows});
 }
 
+Html HtmlState(std::string_view state) {
+  return Markup("<b class=\"state {}\">{}</b>", {StyleOfState(state), state});
+}
+
 std::string HtmlPage(std::string_view title, const Html& body, int refresh_seconds) {
+  return HtmlPage(PageHeader(), title, body, refresh_seconds);
+}
+
+std::string HtmlPage(const PageHeader& header, std::string_view title, const Html& body,
+                     int refresh_seconds) {
   Html refresh;
   if (refresh_seconds > 0) {
     refresh = Markup("<meta http-equiv=\"refresh\" content=\"{}\">\n", {refresh_seconds});
   }
-  return Markup(kDocument, {refresh, title, Markup(kStyleSheet), title, body}).markup();
+  return Markup(kDocument, {refresh, title, Markup(kStyleSheet), HeaderBar(header), title, body})
+      .markup();
 }
 
 }  // namespace tusk

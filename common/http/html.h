@@ -52,7 +52,24 @@ Html HtmlRow(const std::vector<Html>& cells);
 // `rows` are made by HtmlRow. `header` may be empty.
 Html HtmlTable(const std::vector<Html>& header, const Html& rows);
 
+// The state of a job, an attempt, a worker or a disk, such as "FAILED" or "live", in the colour that
+// this word has on every page. A failure is white on red; an unknown word is grey.
+Html HtmlState(std::string_view state);
+
+// The bar above each page of a cluster: Tusk's version, and links to the other daemons' pages.
+struct PageHeader {
+  struct Link {
+    std::string label;
+    std::string url;
+    bool current = false;  // The page belongs to this part of the cluster.
+  };
+  std::vector<Link> links;
+};
+
 // Returns the whole document. The browser loads it again every `refresh_seconds`, unless that is 0.
 std::string HtmlPage(std::string_view title, const Html& body, int refresh_seconds = 0);
+// The same below `header`. A header without links is left out.
+std::string HtmlPage(const PageHeader& header, std::string_view title, const Html& body,
+                     int refresh_seconds = 0);
 
 }  // namespace tusk
