@@ -1,5 +1,5 @@
 tusk_library(mapreduce_report SRCS svg_chart.cc report_html.cc DEPS common_html)
-tusk_test(mapreduce_report_test SRCS report_html_test.cc DEPS mapreduce_report GTest::gmock LABELS unit)
+tusk_test(mapreduce_report_test SRCS axis_test.cc report_html_test.cc DEPS mapreduce_report GTest::gmock LABELS unit)
 
 tusk_library(mapreduce_job_page SRCS job_charts.cc job_findings.cc job_page.cc job_view.cc
              DEPS mapreduce_report mapreduce_plan common_html)
