@@ -1,4 +1,4 @@
-tusk_library(cli_command SRCS command.cc DEPS common_config common_base)
+tusk_library(cli_command SRCS command.cc option_parser.cc DEPS common_config common_base)
 tusk_library(cli_web SRCS web_addresses.cc DEPS client common_config common_net common_base)
 tusk_folders(commands)
 tusk_program(tusk SRCS tusk_main.cc DEPS cli_command cli_bench cli_chaos cli_cluster cli_dfs cli_dfsadmin cli_doctor cli_fsck cli_haadmin cli_job cli_yarn)
@@ -7,4 +7,4 @@ foreach(link hdfs hadoop yarn mapred)
   add_custom_command(TARGET tusk POST_BUILD COMMAND ${CMAKE_COMMAND} -E create_symlink tusk
                      ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/${link})
 endforeach()
-tusk_test(cli_command_test SRCS command_test.cc DEPS cli_command common_testing LABELS unit)
+tusk_test(cli_command_test SRCS command_test.cc option_parser_test.cc DEPS cli_command common_testing LABELS unit)
