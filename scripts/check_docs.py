@@ -2,7 +2,8 @@
 """Documents that name files must name files that exist: tables of step -> file, links, folder maps.
 
 Every `path/to/file.ext` in backticks in a document that starts with a top folder of the tree must exist;
-`{h,cc}` stands for both. The same holds for documents that sources name. In a row
+`{h,cc}` stands for both. The same holds for documents that sources name. A link's `#anchor` must be a
+heading of the document that it leads to. In a row
   | step | `file` | `Class::Function` | `contract` |
 of its table the function must be in the file, and the comment that begins the contract must have a
 "Threads:", and for a step in bold also "Owns:", "Life:" and "Fails:".
@@ -17,7 +18,8 @@ PATH = re.compile(r"`([A-Za-z0-9_./{},-]+\.(?:h|cc|proto|py|sh|md|txt|xml|cmake|
 STEP = re.compile(r"^\| (?P<step>[^|]+) \| `(?P<file>[^`|]+)` \| `(?P<function>[^`|]+)` "
                   r"\| `(?P<contract>[^`|]+)` \|$", re.MULTILINE)
 ARCHITECTURE = "docs/architecture.md"
-LINK = re.compile(r"\]\((?!https?:|#)([^)#\s]+)")
+LINK = re.compile(r"\]\((?!https?:)(?P<file>[^)#\s]*)(?:#(?P<anchor>[^)\s]+))?")
+HEADING = re.compile(r"^#{1,6} +(.+?) *$", re.MULTILINE)
 FENCE = re.compile(r"^```.*?^```", re.MULTILINE | re.DOTALL)
 NAMED = re.compile(r"\bdocs/[A-Za-z0-9_/-]+\.md\b")  # in a source
 
@@ -37,6 +39,32 @@ def first_comment(text):
             break
         lines.append(line)
     return "\n".join(lines)
+
+
+def anchors(document: pathlib.Path) -> set[str]:
+    """The anchors that GitHub gives a document's headings. A repeated one gets -1, -2 and so on."""
+    found: set[str] = set()
+    for heading in HEADING.findall(FENCE.sub("", document.read_text())):
+        words = re.sub(r"\]\([^)]*\)", "", heading)  # Of a link, only the text counts.
+        anchor = plain = re.sub(r"[^\w -]", "", words.lower()).replace(" ", "-")
+        repeats = 0
+        while anchor in found:
+            repeats += 1
+            anchor = f"{plain}-{repeats}"
+        found.add(anchor)
+    return found
+
+
+def check_links(document: str, text: str) -> list[str]:
+    errors = []
+    for link in LINK.finditer(FENCE.sub("", text)):
+        file, anchor = link["file"], link["anchor"]
+        target = (ROOT / document).parent / file if file else ROOT / document
+        if not target.exists():
+            errors.append(f"{document}: the link to {file} leads nowhere")
+        elif anchor and target.suffix == ".md" and anchor not in anchors(target):
+            errors.append(f"{document}: the link to {file}#{anchor} names no heading there")
+    return errors
 
 
 def check_steps(text):
@@ -73,9 +101,7 @@ def main():
                     continue
                 if not (ROOT / name).exists():
                     errors.append(f"{document}: `{name}` does not exist")
-        for match in LINK.finditer(FENCE.sub("", text)):
-            if not (ROOT / document).parent.joinpath(match.group(1)).exists():
-                errors.append(f"{document}: the link to {match.group(1)} leads nowhere")
+        errors += check_links(document, text)
     for source in [path for path in tracked if path.endswith((".h", ".cc", ".proto", ".sh", ".py"))]:
         if not (ROOT / source).exists():
             continue  # deleted, not committed yet

@@ -14,7 +14,7 @@ MEASURED = "1 run"
 
 FILES = 300
 
-# What docs/operations.md recommends for lessons.
+# What docs/operations/chaos.md recommends for lessons.
 TEACHING = {
     "dfs.heartbeat.interval": "200ms",
     "dfs.namenode.heartbeat.recheck-interval": "250",

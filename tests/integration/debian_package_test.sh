@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The Debian package on three hosts, from installation to purge, by the commands of docs/operations.md.
+# The Debian package on three hosts, from installation to purge, by the commands of docs/operations/.
 # Each host has an overlay of this machine's system; with TUSK_DEEP=1, of a bare Debian 12.
 # The upgrade begins at the package in TUSK_OLD_PACKAGE, else at today's under an earlier version.
 # TIMEOUT: 600 s
@@ -47,11 +47,11 @@ whole() { at node1 'hdfs dfs -cat /numbers | cmp - numbers' || fail "the file is
 step "installation"
 workers="node2 node3"
 touch "$scratch/said"
-follow "### Install"
+follow several-machines "## Install"
 for host in node1 node2 node3; do at $host "sed -i 's,<value>3<,<value>2<,' /etc/tusk/hdfs-site.xml"; done
-follow "### Start"
+follow several-machines "## Start"
 sound
-follow "### First user, first job"
+follow several-machines "## First user, first job"
 expect_contains "$(cat "$scratch/said")" "root:x:0:0"
 seq 400000 >"$shelf/numbers"
 at node2 'hdfs dfs -D dfs.blocksize=1m -put numbers /numbers; echo one | hdfs dfs -put - /one'
@@ -147,7 +147,7 @@ rm "$shelf/tusk_old.deb"
 cp "$new" "$shelf"
 only_versions_differ() { ! { at node1 'tusk doctor' || true; } | grep '^problem' | grep -v 'runs version'; }
 settle() { eventually 60 only_versions_differ; eventually 60 says node1 'hdfs fsck /' HEALTHY; }
-follow "## Upgrade" settle
+follow upgrade "# Upgrade a cluster" settle
 touch "$shelf/go"
 wait "$submitter" || { cat "$scratch/node1/job.log"; fail "the upgrade stopped a job"; }
 expect_equal "$(at node1 'hdfs dfs -cat /upgraded/part-*' | xargs)" one
@@ -184,7 +184,7 @@ whole
 step "metrics, logs, backup"
 metrics=$(at node1 'for port in 9870 9864 8088; do
   exec 3<>/dev/tcp/node1/$port; printf "GET /jmx HTTP/1.1\r\nHost: node1\r\nConnection: close\r\n\r\n" >&3; cat <&3; done')
-for name in $(sed -n '/^## Metrics/,/^## /p' "$page" | grep -oE '`[A-Z][A-Za-z]+`' | tr -d '`'); do
+for name in $(sed -n '/^## Metrics/,/^## /p' "$manual/monitoring.md" | grep -oE '`[A-Z][A-Za-z]+`' | tr -d '`'); do
   [[ $metrics = *"\"$name\""* ]] || fail "no daemon has the metric $name"
 done
 at node1 'for daemon in namenode datanode resourcemanager nodemanager; do test -s /var/log/tusk/$daemon.log; done'

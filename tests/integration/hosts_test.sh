@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Masters and workers on hosts of their own, set up as docs/operations.md says it: files, jobs in both modes,
+# Masters and workers on hosts of their own, set up as docs/operations/configuration.md says: files, jobs in both modes,
 # streaming; a worker that is lost and one that is cut off and comes back. Names as Debian's installer writes
 # them and as a name server gives them.
 # TIMEOUT: 120 s

@@ -1,9 +1,11 @@
 # shellcheck shell=bash
 # Sourced after hosts.sh and packages.sh: hosts with a Debian of their own, and an operator who types the commands of
-# docs/operations.md into them. The master is node1, and $workers names the workers.
-page=$sources/docs/operations.md
+# docs/operations/ into them. The master is node1, and $workers names the workers.
+manual=$sources/docs/operations
+# The pages whose commands are typed here. Those on one machine, on faults and on two NameNodes have tests of their own.
+typed_pages=("$manual"/{several-machines,security,workers,disks,upgrade,backup,sizing,monitoring,troubleshooting}.md)
 system=$own_disk/system
-declare -A stands_for=([MASTER]=node1)  # What the operator puts in the place of the page's capital words.
+declare -A stands_for=([MASTER]=node1)  # What the operator puts in the place of the pages' capital words.
 
 # Gives a host a system that begins as the tree BASE. Its changes stay in memory and end with the host.
 # All hosts see the folder $scratch/shelf as /srv.
@@ -26,10 +28,10 @@ at() {  # HOST LINE
     DEBIAN_FRONTEND=noninteractive bash -o pipefail -ec "$2"
 }
 
-# Runs a command that stands on the page, and notes that it was run.
+# Runs a command that one of the pages names, and notes that it was run.
 typed() {  # HOST COMMAND [MORE WORDS]
   local command=$2 word
-  grep -qF -- "$command" "$page" || fail "the operator's page does not say: $command"
+  grep -qF -- "$command" "${typed_pages[@]}" || fail "the operator's pages do not say: $command"
   echo "$command" >>"$scratch/typed"
   for word in "${!stands_for[@]}"; do command=${command//$word/${stands_for[$word]}}; done
   at "$1" "$command ${3:-}"
@@ -37,10 +39,11 @@ typed() {  # HOST COMMAND [MORE WORDS]
 
 # Runs the block of commands below a heading, each on the hosts that its comment names. A command's input is what the
 # command before it printed, which is how the operator pastes the secret. AFTER runs after each command on each host.
-follow() {  # HEADING [AFTER]
+follow() {  # PAGE HEADING [AFTER]
   local lines line where host
-  mapfile -t lines < <(awk -v heading="$1" '$0 == heading { below = 1 } below && /^```/ { if (n++) exit; next } n' "$page")
-  [ ${#lines[@]} -gt 0 ] || fail "no commands below $1"
+  mapfile -t lines < <(awk -v heading="$2" '$0 == heading { below = 1 } below && /^```/ { if (n++) exit; next } n' \
+    "$manual/$1.md")
+  [ ${#lines[@]} -gt 0 ] || fail "no commands below $2 in $1.md"
   for line in "${lines[@]}"; do
     case ${line##*# } in
       master*) where=node1 ;;
@@ -51,18 +54,16 @@ follow() {  # HEADING [AFTER]
     cp "$scratch/said" "$scratch/pasted"
     for host in $where; do
       quietly typed "$host" "${line%%  *}" <"$scratch/pasted"
-      "${2:-true}"
+      "${3:-true}"
     done
   done
 }
 
-# Fails when the page has a command that was not typed. The sections on a cluster on one machine, on its faults and on
-# two NameNodes have tests of their own.
+# Fails when the pages have a command that was not typed.
 expect_all_typed() {
-  sed -n '/^## On several machines/,/^## Two NameNodes/p; /^## Who may do what/,/^## Settings for lessons/p' "$page" |
-    awk -F '`' '/^```/ { block = !block; next } block { sub(/  .*/, ""); print; next }
-      { for (i = 2; i <= NF; i += 2) if ($i ~ /^(tusk|hdfs|yarn|mapred|systemctl|runuser|apt-get|install) /) print $i }' \
-      >"$scratch/on-page"
-  [ "$(wc -l <"$scratch/on-page")" -ge 30 ] || fail "the commands of the page were not found"
-  expect_equal "$(grep -vxFf "$scratch/typed" "$scratch/on-page" || true)" "" "commands of the page that no test runs"
+  awk -F '`' '/^```/ { block = !block; next } block { sub(/  .*/, ""); print; next }
+    { for (i = 2; i <= NF; i += 2) if ($i ~ /^(tusk|hdfs|yarn|mapred|systemctl|runuser|apt-get|install) /) print $i }' \
+    "${typed_pages[@]}" >"$scratch/on-page"
+  [ "$(wc -l <"$scratch/on-page")" -ge 30 ] || fail "the commands of the pages were not found"
+  expect_equal "$(grep -vxFf "$scratch/typed" "$scratch/on-page" || true)" "" "commands of the pages that no test runs"
 }

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced after hosts.sh: two NameNodes on hosts of their own, with the keys and commands of docs/operations.md.
+# Sourced after hosts.sh: two NameNodes on hosts of their own, with the keys and commands of docs/operations/ha.md.
 #
 #   node1, node2      NameNodes nn1 and nn2       each on a small file system of its own
 #   node3 .. node5    JournalNodes                likewise

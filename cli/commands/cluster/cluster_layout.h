@@ -35,7 +35,7 @@ inline constexpr int kMaxWorkers = 200;
 inline constexpr int kLateWorkerMemoryMb = 256;
 inline constexpr int kPortsPerCluster = 64;
 
-// Each service has an offset from --base-port (docs/operations.md has the table).
+// Each service has an offset from --base-port (docs/operations/ports.md has the table).
 enum class Service {
   kNameNodeRpc,
   kNameNodeLink,
