@@ -41,7 +41,7 @@ inline bool IsFinal(ApplicationState state) {
   return state >= ApplicationState::kFinished;
 }
 
-// Applications of this type may have their calls held for a moment (design 5).
+// The ResourceManager may hold the calls of such an application until it has news for them.
 inline constexpr std::string_view kTuskApplicationType = "TUSK";
 
 struct ApplicationSubmission {

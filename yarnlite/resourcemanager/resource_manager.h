@@ -44,7 +44,7 @@ struct ResourceManagerOptions {
   // Also from its launch to its registration, and from unregistering to its exit.
   Duration master_expiry = std::chrono::minutes(15);
   Duration session_expiry = std::chrono::seconds(30);    // of Tusk's unmanaged masters
-  Duration hold = std::chrono::seconds(1);               // of calls without news (design 5)
+  Duration hold = std::chrono::seconds(1);               // how long a call waits for news
   Duration container_expiry = std::chrono::minutes(10);  // from its grant to its start
   size_t max_completed = 1000;                           // ended applications still shown
   std::string web_address;                               // "host:port", for tracking URLs

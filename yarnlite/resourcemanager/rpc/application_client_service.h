@@ -1,7 +1,7 @@
 // ApplicationClientProtocol (port 8032): submitters and the yarn command.
 //
 // getApplicationReport of a TUSK application is held for a moment when the same connection already
-// has that very report (design 5).
+// has that very report (docs/design/scheduler.md, "Calls without polling").
 //
 // Threads: thread-safe. Life: outlives the RpcServer it is added to.
 #pragma once
