@@ -214,11 +214,17 @@ class Starter {
       }
       if (Status prepared = PrepareNameNode(options_, daemon.spec()); !prepared.ok()) {
         // The NameNode that was to be copied may have ended, and then it has the reason.
-        for (const auto& other : starting_) RETURN_IF_ERROR(other->CheckStarted());
+        RETURN_IF_ERROR(CheckAllStarted());
         return prepared;
       }
     }
     return daemon.Start();
+  }
+
+  // Fails with the reason of the first daemon that was started here and has ended since.
+  Status CheckAllStarted() {
+    for (const auto& daemon : starting_) RETURN_IF_ERROR(daemon->CheckStarted());
+    return Status::Ok();
   }
 
   std::set<std::string> StartedAddresses(const std::string& kind) const {
@@ -251,7 +257,7 @@ class Starter {
     while (true) {
       const Status status = check();
       if (status.ok()) return status;
-      for (const auto& daemon : starting_) RETURN_IF_ERROR(daemon->CheckStarted());
+      RETURN_IF_ERROR(CheckAllStarted());
       if (Clock::Real()->Now() >= deadline) {
         return DeadlineExceededError("the cluster is not ready after " +
                                      std::to_string(kReadyTimeout / std::chrono::seconds(1)) +
