@@ -8,10 +8,17 @@
 namespace tusk::namenode {
 namespace {
 
-// Adds the DataNodes of the logged pipeline that have died since. Lease recovery believes that each of
-// them got what was appended, so a writer must not go on without one unless it tells us.
-LocatedBlock WithWholePipeline(LocatedBlock located, const proto::edits::EditOp& op,
-                               const DatanodeManager& datanodes) {
+// Locates the last block that `op` has reopened, in a file of `file_length` bytes.
+//
+// The locations include the DataNodes of the logged pipeline that have died since. Lease recovery
+// believes that each of them got what was appended, so a writer must not go on without one unless
+// it tells us.
+LocatedBlock LocateReopenedBlock(const proto::edits::EditOp& op, int64_t file_length,
+                                 const std::string& client_host, const BlockManager& blocks,
+                                 const DatanodeManager& datanodes) {
+  const auto& last = op.reopen_file().last();
+  const Block block{BlockId(last.id()), GenerationStamp(last.generation_stamp()), last.length()};
+  LocatedBlock located = blocks.Locate(block, file_length - last.length(), client_host);
   for (const auto& named : op.reopen_file().pipeline()) {
     const auto is_named = [&](const DatanodeInfo& node) {
       return node.id.uuid == named.datanode_uuid();
@@ -42,11 +49,8 @@ StatusOr<AppendResult> Namesystem::RetriedAppend(const Caller& caller,
   AppendResult result;
   result.status = state_.directory.StatusOf(*file, "");
   if (op.reopen_file().has_last()) {
-    const auto& last = op.reopen_file().last();
-    const Block block{BlockId(last.id()), GenerationStamp(last.generation_stamp()), last.length()};
-    const int64_t offset = state_.directory.FileLength(*file) - last.length();
-    result.last_block =
-        WithWholePipeline(blocks_->Locate(block, offset, caller.host), op, *datanodes_);
+    result.last_block = LocateReopenedBlock(op, state_.directory.FileLength(*file), caller.host,
+                                            *blocks_, *datanodes_);
   } else if ((flags & kCreateFlagNewBlock) != 0 && !file->blocks.empty()) {
     const Block last = file->blocks.back().ToBlock();
     result.last_block =
@@ -106,10 +110,8 @@ StatusOr<AppendResult> Namesystem::Append(const Caller& caller, const std::strin
   }
   RETURN_IF_ERROR(Log(&op, &caller));
   if (reopen->has_last()) {  // its replicas are the pipeline
-    const Block block = file->blocks.back().ToBlock();
-    const int64_t offset = state_.directory.FileLength(*file) - block.num_bytes;
-    result.last_block =
-        WithWholePipeline(blocks_->Locate(block, offset, caller.host), op, *datanodes_);
+    result.last_block = LocateReopenedBlock(op, state_.directory.FileLength(*file), caller.host,
+                                            *blocks_, *datanodes_);
   }
   result.status = state_.directory.StatusOf(*file, "");
   return result;
