@@ -89,8 +89,7 @@ Status RebuildQuorum(const Configuration& conf) {
     return FailedPreconditionError(
         older
             ? "the JournalNodes are older copies, and a NameNode knows newer edits: stop them, "
-              "move "
-              "their directories away, start them, and run this again"
+              "move their directories away, start them, and run this again"
             : "a majority of the JournalNodes is intact and nothing is lost: run -replace without "
               "-force where one is damaged");
   }
