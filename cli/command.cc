@@ -7,6 +7,8 @@
 #include <cstdio>
 #include <cstdlib>
 
+#include "cli/option_parser.h"
+
 namespace tusk::cli {
 namespace {
 
@@ -35,6 +37,7 @@ const Command* CommandTable::Find(std::string_view name) const {
 }
 
 Status TakeGenericOptions(std::vector<std::string>* args, Configuration* conf) {
+  const std::vector<Option> generic = GenericOptions(conf);
   size_t taken = 0;
   while (taken < args->size()) {
     const std::string& option = (*args)[taken];
@@ -43,20 +46,11 @@ Status TakeGenericOptions(std::vector<std::string>* args, Configuration* conf) {
       ++taken;
       continue;
     }
-    const bool known = option == "-D" || option == "-fs" || option == "-jt" || option == "-conf";
-    if (!known) break;
+    const auto known = std::ranges::find(generic, option, &Option::name);
+    if (known == generic.end()) break;
     if (taken + 1 == args->size())
       return InvalidArgumentError("Missing argument for option: " + option.substr(1));
-    const std::string& value = (*args)[taken + 1];
-    if (option == "-D") {
-      RETURN_IF_ERROR(conf->AddOverride(value));
-    } else if (option == "-fs") {
-      conf->Set("fs.defaultFS", value, "-fs");
-    } else if (option == "-jt") {
-      conf->Set("yarn.resourcemanager.address", value, "-jt");
-    } else {
-      RETURN_IF_ERROR(conf->AddFile(value));
-    }
+    RETURN_IF_ERROR(known->set((*args)[taken + 1]));
     taken += 2;
   }
   args->erase(args->begin(), args->begin() + static_cast<ptrdiff_t>(taken));

@@ -111,6 +111,19 @@ Option Option::Choice(std::string_view name, std::vector<std::string> choices, s
   return {name, set};
 }
 
+std::vector<Option> GenericOptions(Configuration* conf) {
+  const auto sets_key = [conf](const char* name, const char* key) {
+    return Option{name, [=](const std::string& value) {
+                    conf->Set(key, value, name);
+                    return Status::Ok();
+                  }};
+  };
+  return {{"-D", [conf](const std::string& assignment) { return conf->AddOverride(assignment); }},
+          {"-conf", [conf](const std::string& file) { return conf->AddFile(file); }},
+          sets_key("-fs", "fs.defaultFS"),
+          sets_key("-jt", "yarn.resourcemanager.address")};
+}
+
 StatusOr<CommandLine> ParseCommandLine(const std::vector<std::string>& words,
                                        const Syntax& syntax) {
   CommandLine line;

@@ -21,6 +21,7 @@
 
 #include "cli/command.h"
 #include "common/base/status.h"
+#include "common/config/configuration.h"
 
 namespace tusk::cli {
 
@@ -40,6 +41,9 @@ struct Option {
   std::function<Status(const std::string& value)> set;
   bool takes_value = true;
 };
+
+// Hadoop's generic options -D, -fs, -jt and -conf, which change `conf`.
+std::vector<Option> GenericOptions(Configuration* conf);
 
 struct Syntax {
   // For `max_arguments`: the first argument ends the options, and all words from there on are

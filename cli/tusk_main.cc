@@ -22,6 +22,7 @@
 #include "cli/commands/haadmin/haadmin_command.h"
 #include "cli/commands/job/job_command.h"
 #include "cli/commands/yarn/yarn_command.h"
+#include "cli/option_parser.h"
 #include "common/base/installation.h"
 #include "common/base/log.h"
 #include "common/concurrent/start_thread.h"
@@ -172,32 +173,24 @@ int Main(int argc, char** argv) {
   CommandTable table;
   AddAllCommands(&table);
   const Caller caller = CalledAs(argv[0]);
-  std::vector<std::string> args(argv + 1, argv + argc);
   std::string config_dir;
-  while (!args.empty() && args[0].starts_with("--")) {
-    if (args[0] == "--help") break;
-    if (args[0] == "--version") break;
-    if (args[0] != "--config" || args.size() < 2) {
-      std::fprintf(stderr, "%s: unknown option %s\n", caller.name.c_str(), args[0].c_str());
-      PrintHelp(table, caller, stderr);
-      return kExitUsage;
-    }
-    config_dir = args[1];
-    args.erase(args.begin(), args.begin() + 2);
-  }
-  if (args.empty()) {
-    PrintHelp(table, caller, stderr);
-    return kExitUsage;
-  }
-  if (args[0] == "--help" || args[0] == "-help" || args[0] == "help") {
-    PrintHelp(table, caller, stdout);
-    return kExitOk;
-  }
-  if (args[0] == "--version" || args[0] == "version") {
+  bool version = false;
+  const Syntax syntax{
+      .options = {Option::Text("--config", &config_dir), Option::Flag("--version", &version)},
+      .max_arguments = Syntax::kRestOfLine};
+  const StatusOr<CommandLine> line = ParseCommandLine({argv + 1, argv + argc}, syntax);
+  std::vector<std::string> args = line.ok() ? line->arguments : std::vector<std::string>();
+  if (version || (!args.empty() && args[0] == "version")) {
     // Programs that look for Hadoop's version read it off the first line.
     if (caller.name != "tusk") std::printf("Hadoop %s\n", kHadoopVersion);
     std::printf("Tusk %s\n", InstalledVersion().c_str());
     return kExitOk;
+  }
+  if (!line.ok()) return UsageError(caller.name, line.status().message());
+  if (args.empty() || args[0] == "help") {
+    const bool asked = line->help || !args.empty();
+    PrintHelp(table, caller, asked ? stdout : stderr);
+    return asked ? kExitOk : kExitUsage;
   }
   // Daemons find the configuration folder by themselves too, but not this process's --config.
   if (IsDaemon(args[0])) {

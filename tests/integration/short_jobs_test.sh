@@ -16,7 +16,7 @@ times=()
 for i in $(seq 1 6); do
   for mode in disk memory; do
     began=$(now_ms)
-    submit count tusk job run --mode $mode wordcount /in/words /out/$mode-$i
+    submit count tusk job run --mode=$mode wordcount /in/words /out/$mode-$i
     finished_well count
     times+=($(($(now_ms) - began)))
     peak=$(counter "Tusk Engine" RUNNER_MEMORY_BYTES_PEAK)

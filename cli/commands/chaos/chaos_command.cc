@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cli/commands/chaos/chaos.h"
+#include "cli/option_parser.h"
 #include "common/io/env.h"
 
 namespace tusk::cli {
@@ -27,40 +28,8 @@ constexpr const char* kChaosUsage =
     "`tusk cluster status` names it (datanode-127.0.10.1) or a worker's address; for corrupt a\n"
     "DataNode or a file of the DFS (/path). Without --dir it is the cluster of HADOOP_CONF_DIR.\n";
 
-struct ChaosArguments {
-  std::string action;
-  std::string target;
-  std::string dir;
-  bool help = false;
-};
-
-StatusOr<ChaosArguments> ParseChaosArguments(const std::vector<std::string>& args) {
-  ChaosArguments arguments;
-  for (size_t i = 0; i < args.size(); ++i) {
-    const std::string& word = args[i];
-    if (word == "--help" || word == "-help" || word == "-h") {
-      arguments.help = true;
-    } else if (word == "--dir") {
-      if (++i == args.size()) return InvalidArgumentError("--dir needs a value");
-      arguments.dir = args[i];
-    } else if (word.starts_with("--dir=")) {
-      arguments.dir = word.substr(6);
-    } else if (word.starts_with("-")) {
-      return InvalidArgumentError("unknown option " + word);
-    } else if (arguments.action.empty()) {
-      arguments.action = word;
-    } else if (arguments.target.empty()) {
-      arguments.target = word;
-    } else {
-      return InvalidArgumentError("unexpected argument " + word);
-    }
-  }
-  return arguments;
-}
-
 // The cluster's folder, spelled as its daemons were started with it.
-StatusOr<std::string> FolderOf(const ChaosArguments& arguments, const std::string& conf_dir) {
-  std::string dir = arguments.dir;
+StatusOr<std::string> FolderOf(std::string dir, const std::string& conf_dir) {
   if (dir.empty() && BaseName(conf_dir) == "conf") dir = ParentDir(conf_dir);
   if (dir.empty()) {
     return InvalidArgumentError("which cluster? Give --dir DIR, or set HADOOP_CONF_DIR=DIR/conf");
@@ -71,46 +40,42 @@ StatusOr<std::string> FolderOf(const ChaosArguments& arguments, const std::strin
   return resolved.string();
 }
 
-StatusOr<std::vector<std::string>> Do(Chaos* chaos, const ChaosArguments& arguments) {
-  const std::string& target = arguments.target;
-  if (arguments.action == "kill") return chaos->Kill(target);
-  if (arguments.action == "pause") return chaos->Pause(target);
-  if (arguments.action == "slow") return chaos->Slow(target);
-  if (arguments.action == "corrupt") return chaos->Corrupt(target);
-  if (arguments.action == "fill") return chaos->Fill(target);
-  if (arguments.action == "partition") return chaos->Partition(target);
-  if (arguments.action == "resume") return chaos->Resume(target);
-  if (arguments.action == "heal") return chaos->Heal(target);
+StatusOr<std::vector<std::string>> Do(Chaos* chaos, const std::string& action,
+                                      const std::string& target) {
+  if (action == "kill") return chaos->Kill(target);
+  if (action == "pause") return chaos->Pause(target);
+  if (action == "slow") return chaos->Slow(target);
+  if (action == "corrupt") return chaos->Corrupt(target);
+  if (action == "fill") return chaos->Fill(target);
+  if (action == "partition") return chaos->Partition(target);
+  if (action == "resume") return chaos->Resume(target);
+  if (action == "heal") return chaos->Heal(target);
   // What `slow` starts in the background.
   RETURN_IF_ERROR(chaos->KeepSlow(target));
   return std::vector<std::string>();
 }
 
 int RunChaos(Invocation& invocation) {
-  const StatusOr<ChaosArguments> arguments = ParseChaosArguments(invocation.args);
-  if (!arguments.ok()) {
-    std::fprintf(stderr, "tusk chaos: %s\n%s", arguments.status().message().c_str(), kChaosUsage);
-    return kExitUsage;
-  }
-  if (arguments->help) {
-    std::fputs(kChaosUsage, stdout);
-    return kExitOk;
-  }
-  const std::string& action = arguments->action;
+  std::string given_dir;
+  const Syntax syntax{.options = {Option::Text("--dir", &given_dir)}, .max_arguments = 2};
+  if (const auto code = ReadCommandLine(&invocation, syntax, kChaosUsage)) return *code;
+  invocation.args.resize(2);
+  const std::string& action = invocation.args[0];
+  const std::string& target = invocation.args[1];
   bool known = action == "heal";
   for (const char* with_target :
        {"kill", "pause", "slow", "corrupt", "fill", "partition", "resume", "keep-slow"}) {
     known = known || action == with_target;
   }
-  if (!known || (arguments->target.empty() && action != "heal")) {
+  if (!known || (target.empty() && action != "heal")) {
     std::fputs(kChaosUsage, stderr);
     return kExitUsage;
   }
-  const StatusOr<std::string> dir = FolderOf(*arguments, invocation.conf_dir);
+  const StatusOr<std::string> dir = FolderOf(given_dir, invocation.conf_dir);
   if (!dir.ok()) return Fail("tusk chaos", dir.status());
   StatusOr<Chaos> chaos = Chaos::Of(*dir);
   if (!chaos.ok()) return Fail("tusk chaos", chaos.status());
-  const auto done = Do(&*chaos, *arguments);
+  const auto done = Do(&*chaos, action, target);
   if (!done.ok()) return Fail("tusk chaos", done.status());
   for (const std::string& line : *done) std::printf("%s\n", line.c_str());
   return kExitOk;

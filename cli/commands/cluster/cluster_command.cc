@@ -7,14 +7,13 @@
 #include <cstdlib>
 #include <iterator>
 #include <map>
-#include <optional>
 
 #include <nlohmann/json.hpp>
 
 #include "cli/commands/cluster/cluster.h"
 #include "cli/commands/cluster/site_files.h"
 #include "cli/commands/cluster/worker_disks.h"
-#include "common/base/text.h"
+#include "cli/option_parser.h"
 #include "common/config/configuration.h"
 #include "common/config/disk_keys.h"
 
@@ -38,79 +37,38 @@ constexpr const char* kClusterUsage =
     "For Hadoop's own clients: export HADOOP_CONF_DIR=DIR/conf\n";
 
 struct ClusterArguments {
-  std::string action;
   std::string dir;
-  std::optional<int> workers;
-  std::optional<int> racks;
-  std::optional<int> base_port;
+  int workers = 0;  // These three are 0 unless they were given.
+  int racks = 0;
+  int base_port = 0;
   std::vector<std::pair<std::string, std::string>> overrides;
   bool ha = false;
   bool json = false;
-  bool help = false;
 };
 
-StatusOr<int> NumberOption(const std::string& option, const std::string& text, int min, int max) {
-  if (const auto value = ParseNumberWithin<int>(text, min, max)) return *value;
-  return InvalidArgumentError(option + " " + text + ": expected a number from " +
-                              std::to_string(min) + " to " + std::to_string(max));
-}
-
-Status TakeOverride(const std::string& assignment, ClusterArguments* arguments) {
-  const size_t equals = assignment.find('=');
-  if (equals == std::string::npos || equals == 0) {
-    return InvalidArgumentError("-D " + assignment + ": expected key=value");
-  }
-  arguments->overrides.emplace_back(assignment.substr(0, equals), assignment.substr(equals + 1));
-  return Status::Ok();
-}
-
-// One option with its value.
-Status TakeOption(const std::string& option, const std::string& value,
-                  ClusterArguments* arguments) {
-  constexpr int kMaxBasePort = 32768 - kPortsPerCluster;
-  if (option == "--dir") {
-    arguments->dir = value;
-  } else if (option == "--workers") {
-    ASSIGN_OR_RETURN(arguments->workers, NumberOption(option, value, 1, kMaxWorkers));
-  } else if (option == "--racks") {
-    ASSIGN_OR_RETURN(arguments->racks, NumberOption(option, value, 1, kMaxWorkers));
-  } else if (option == "--base-port") {
-    ASSIGN_OR_RETURN(arguments->base_port, NumberOption(option, value, 1024, kMaxBasePort));
-  } else if (option == "--disk") {
-    RETURN_IF_ERROR(DiskSpeed::Parse(value).status());
-    arguments->overrides.emplace_back(keys::kDisk.name, value);
-  } else if (option == "-D") {
-    return TakeOverride(value, arguments);
-  } else {
-    return InvalidArgumentError("unknown option " + option);
-  }
-  return Status::Ok();
-}
-
-StatusOr<ClusterArguments> ParseClusterArguments(const std::vector<std::string>& args) {
-  ClusterArguments arguments;
-  for (size_t i = 0; i < args.size(); ++i) {
-    std::string option = args[i];
-    if (option == "--ha") {
-      arguments.ha = true;
-    } else if (option == "--json") {
-      arguments.json = true;
-    } else if (option == "--help" || option == "-help" || option == "-h") {
-      arguments.help = true;
-    } else if (!option.starts_with("-")) {
-      if (!arguments.action.empty()) return InvalidArgumentError("unexpected argument " + option);
-      arguments.action = option;
-    } else if (option.starts_with("-D") && option.size() > 2) {
-      RETURN_IF_ERROR(TakeOverride(option.substr(2), &arguments));
-    } else if (const size_t equals = option.find('=');
-               option.starts_with("--") && equals != std::string::npos) {
-      RETURN_IF_ERROR(TakeOption(option.substr(0, equals), option.substr(equals + 1), &arguments));
-    } else {
-      if (i + 1 == args.size()) return InvalidArgumentError(option + " needs a value");
-      RETURN_IF_ERROR(TakeOption(option, args[++i], &arguments));
+Syntax ClusterSyntax(ClusterArguments* out) {
+  const auto set_disk = [out](const std::string& speed) {
+    out->overrides.emplace_back(keys::kDisk.name, speed);
+    return DiskSpeed::Parse(speed).status();
+  };
+  const auto define = [out](const std::string& assignment) {
+    const size_t equals = assignment.find('=');
+    if (equals == std::string::npos || equals == 0) {
+      return InvalidArgumentError("-D " + assignment + ": expected key=value");
     }
-  }
-  return arguments;
+    out->overrides.emplace_back(assignment.substr(0, equals), assignment.substr(equals + 1));
+    return Status::Ok();
+  };
+  return {
+      .options = {Option::Text("--dir", &out->dir),
+                  Option::Number("--workers", 1, kMaxWorkers, &out->workers),
+                  Option::Number("--racks", 1, kMaxWorkers, &out->racks),
+                  Option::Number("--base-port", 1024, 32768 - kPortsPerCluster, &out->base_port),
+                  Option::Flag("--ha", &out->ha),
+                  Option::Flag("--json", &out->json),
+                  {"--disk", set_disk},
+                  {"-D", define}},
+      .max_arguments = 1};
 }
 
 std::string AbsolutePath(const std::string& path) {
@@ -240,9 +198,9 @@ StatusOr<ClusterOptions> StartOptions(const ClusterArguments& arguments) {
   ASSIGN_OR_RETURN(const auto former, LoadOptions(arguments.dir));
   ClusterOptions options = former.value_or(ClusterOptions());
   options.dir = arguments.dir;
-  options.workers = arguments.workers.value_or(options.workers);
-  options.racks = arguments.racks.value_or(options.racks);
-  options.base_port = arguments.base_port.value_or(options.base_port);
+  if (arguments.workers != 0) options.workers = arguments.workers;
+  if (arguments.racks != 0) options.racks = arguments.racks;
+  if (arguments.base_port != 0) options.base_port = arguments.base_port;
   options.ha = options.ha || arguments.ha;
   // As Configuration keeps them: by name, the last one wins.
   std::map<std::string, std::string> overrides(options.overrides.begin(), options.overrides.end());
@@ -290,25 +248,19 @@ int RunStart(const ClusterArguments& arguments) {
 }
 
 int RunCluster(Invocation& invocation) {
-  auto arguments = ParseClusterArguments(invocation.args);
-  if (!arguments.ok()) {
-    std::fprintf(stderr, "tusk cluster: %s\n%s", arguments.status().message().c_str(),
-                 kClusterUsage);
-    return kExitUsage;
+  ClusterArguments arguments;
+  if (const auto code = ReadCommandLine(&invocation, ClusterSyntax(&arguments), kClusterUsage)) {
+    return *code;
   }
-  if (arguments->help) {
-    std::fputs(kClusterUsage, stdout);
-    return kExitOk;
-  }
-  const std::string& action = arguments->action;
-  if (arguments->dir.empty() || (action != "start" && action != "status" && action != "stop")) {
+  const std::string action = invocation.args.empty() ? "" : invocation.args[0];
+  if (arguments.dir.empty() || (action != "start" && action != "status" && action != "stop")) {
     std::fputs(kClusterUsage, stderr);
     return kExitUsage;
   }
-  arguments->dir = AbsolutePath(arguments->dir);
-  if (action == "start") return RunStart(*arguments);
-  if (action == "status") return RunStatus(*arguments);
-  const Status stopped = LocalCluster::Stop(arguments->dir);
+  arguments.dir = AbsolutePath(arguments.dir);
+  if (action == "start") return RunStart(arguments);
+  if (action == "status") return RunStatus(arguments);
+  const Status stopped = LocalCluster::Stop(arguments.dir);
   return stopped.ok() ? kExitOk : Fail("tusk cluster", stopped);
 }
 

@@ -8,6 +8,7 @@
 #include "cli/commands/doctor/configuration_checks.h"
 #include "cli/commands/doctor/daemon_checks.h"
 #include "cli/commands/doctor/machine_checks.h"
+#include "cli/option_parser.h"
 #include "common/base/installation.h"
 #include "common/base/log.h"
 
@@ -46,12 +47,13 @@ Status CheckDaemonsHere(const Invocation& invocation, Findings* findings) {
 }
 
 int RunDoctor(Invocation& invocation) {
+  const Syntax syntax{.options = GenericOptions(&invocation.conf),
+                      .max_arguments = invocation.args.size()};
+  if (const auto code = ReadCommandLine(&invocation, syntax, kDoctorUsage)) return *code;
   for (const std::string& word : invocation.args) {
-    if (std::ranges::count(DaemonNames(), word) != 0) continue;
-    const bool help = word == "--help" || word == "-help" || word == "-h";
-    if (!help) std::fprintf(stderr, "tusk doctor: %s is no daemon\n", word.c_str());
-    std::fputs(kDoctorUsage, help ? stdout : stderr);
-    return help ? kExitOk : kExitUsage;
+    if (std::ranges::count(DaemonNames(), word) == 0) {
+      return UsageError(invocation.program, word + " is no daemon");
+    }
   }
   IgnoreError(InitLogging({.program = "doctor", .level = "off"}), "there is no file to open");
   std::printf("Tusk %s in %s, configuration: %s\n", InstalledVersion().c_str(),
@@ -72,10 +74,7 @@ int RunDoctor(Invocation& invocation) {
 }
 
 int RunPrefix(Invocation& invocation) {
-  if (!invocation.args.empty()) {
-    std::fputs("usage: tusk prefix\n", stderr);
-    return kExitUsage;
-  }
+  if (const auto code = ReadCommandLine(&invocation, {}, "usage: tusk prefix\n")) return *code;
   fs::path prefix = InstallationDir();
   if (prefix.string().ends_with("/lib/tusk")) prefix = prefix.parent_path().parent_path();
   std::puts(prefix.c_str());

@@ -1,16 +1,17 @@
 #include "cli/commands/job/job_command.h"
 
 #include <algorithm>
-#include <cstdio>
 
 #include "cli/commands/job/shipped_files.h"
 #include "cli/commands/job/submit.h"
+#include "cli/option_parser.h"
 
 namespace tusk::cli {
 namespace {
 
+// Follows "usage: tusk job run".
 constexpr const char* kJobUsage =
-    "usage: %s [--mode disk|memory] [--name NAME] [-D key=value]... [-files A,B#NAME]\n"
+    " [--mode disk|memory] [--name NAME] [-D key=value]... [-files A,B#NAME]\n"
     "         [-archives A,B#NAME] PROGRAM [ARGUMENTS]...\n"
     "  PROGRAM is the path of a program linked to libtusk, or a built-in one:\n"
     "  wordcount, wordcount-uncombined, teragen, terasort, teravalidate, lrgen, lr-mapreduce,\n"
@@ -30,14 +31,6 @@ Status CheckNoJavaClasses(const Configuration& conf) {
         "names its parts in its code, streaming jobs know some of Hadoop's");
   }
   return Status::Ok();
-}
-
-int Usage(const Invocation& invocation, const std::string& complaint) {
-  if (!complaint.empty()) {
-    std::fprintf(stderr, "%s: %s\n", invocation.program.c_str(), complaint.c_str());
-  }
-  std::fprintf(stderr, kJobUsage, invocation.program.c_str());
-  return kExitUsage;
 }
 
 // Hadoop's examples take generic options after their name. This moves those before the name, which
@@ -85,51 +78,39 @@ void AddJobCommands(CommandTable* table) {
 
 int RunJobRun(Invocation& invocation) {
   mapreduce::JobSubmission submission;
-  std::vector<std::string>& args = invocation.args;
   ShippedFiles shipped(&invocation.conf, invocation.program);
-  for (;;) {
-    if (const Status status = TakeGenericOptions(&args, &invocation.conf); !status.ok()) {
-      return Usage(invocation, status.message());
-    }
-    if (args.empty()) return Usage(invocation, "no PROGRAM was given");
-    const std::string option = args.front();
-    if (!option.starts_with("-")) {
-      const bool built_in = FindProgram(option) != option;
-      if (built_in && MoveGenericOptionsFirst(&args)) continue;
-      break;
-    }
-    if (option == "--help" || option == "-help" || option == "-h") {
-      std::printf(kJobUsage, invocation.program.c_str());
-      return kExitOk;
-    }
-    if (option == "--client") {
-      std::fprintf(stderr, "%s: --client is not supported yet\n", invocation.program.c_str());
-      return kExitError;
-    }
-    const bool archives = option == "-archives" || option == "--archives";
-    const bool ships = archives || option == "-files" || option == "--files";
-    if (!ships && option != "--mode" && option != "--name") {
-      return Usage(invocation, "unknown option " + option);
-    }
-    if (args.size() < 2) return Usage(invocation, option + " needs a value");
-    if (ships) {
-      if (const Status added = shipped.AddList(args[1], archives, &submission); !added.ok()) {
-        std::fprintf(stderr, "%s: %s\n", invocation.program.c_str(), added.message().c_str());
-        return kExitError;
-      }
-    } else if (option == "--mode") {
-      if (args[1] != "disk" && args[1] != "memory") {
-        return Usage(invocation, "--mode is disk or memory, not " + args[1]);
-      }
-      invocation.conf.Set("tusk.job.mode", args[1], "--mode");
-    } else {
-      submission.name = args[1];
-    }
-    args.erase(args.begin(), args.begin() + 2);
-  }
+  Status shipping;  // A file that cannot be shipped is no mistake of usage.
+  const auto ship = [&](std::string_view name) {
+    return Option{name, [&, name](const std::string& list) {
+                    const bool archives = name.ends_with("archives");
+                    if (shipping.ok()) shipping = shipped.AddList(list, archives, &submission);
+                    return Status::Ok();
+                  }};
+  };
+  // The key is set at once, so that the later of --mode and -D tusk.job.mode wins.
+  const auto set_mode = [&](const std::string& value) {
+    std::string mode;
+    RETURN_IF_ERROR(Option::Choice("--mode", {"disk", "memory"}, &mode).set(value));
+    invocation.conf.Set("tusk.job.mode", mode, "--mode");
+    return Status::Ok();
+  };
+  bool client = false;
+  Syntax syntax{.options = GenericOptions(&invocation.conf), .max_arguments = Syntax::kRestOfLine};
+  syntax.options.insert(syntax.options.end(),
+                        {Option{"--mode", set_mode}, Option::Text("--name", &submission.name),
+                         Option::Flag("--client", &client), ship("-files"), ship("--files"),
+                         ship("-archives"), ship("--archives")});
+  const std::string usage = "usage: " + invocation.program + kJobUsage;
+  std::vector<std::string>& args = invocation.args;
+  do {
+    if (const auto code = ReadCommandLine(&invocation, syntax, usage)) return *code;
+    if (client)
+      return Fail(invocation.program, UnimplementedError("--client is not supported yet"));
+    if (!shipping.ok()) return Fail(invocation.program, shipping);
+    if (args.empty()) return UsageError(invocation.program, "no PROGRAM was given");
+  } while (FindProgram(args.front()) != args.front() && MoveGenericOptionsFirst(&args));
   if (const Status classes = CheckNoJavaClasses(invocation.conf); !classes.ok()) {
-    std::fprintf(stderr, "%s: %s\n", invocation.program.c_str(), classes.message().c_str());
-    return kExitError;
+    return Fail(invocation.program, classes);
   }
   submission.program = FindProgram(args.front());
   submission.args.assign(args.begin() + 1, args.end());
