@@ -43,8 +43,8 @@ std::string LocalPaths(const std::string& list, const std::string& folder) {
 }
 
 // The settings that differ from task to task.
-void AddTask(TaskContext& task, bool is_map, const FileSplit* split, const std::string& folder,
-             JobOptions* settings) {
+Status AddTask(TaskContext& task, bool is_map, const FileSplit* split, const std::string& folder,
+               JobOptions* settings) {
   settings->Set("mapreduce.task.partition", std::to_string(task.attempt().partition));
   settings->Set("mapreduce.task.ismap", is_map ? "true" : "false");
   settings->Set("mapreduce.task.id", TaskName(task, is_map, /*with_attempt=*/false));
@@ -68,8 +68,14 @@ void AddTask(TaskContext& task, bool is_map, const FileSplit* split, const std::
   }
   // Maps before a shuffle have none. Were the variable empty, "$dir/name" would be a file in the root.
   const auto output = task.OutputDirectory();
+  const bool has_none = output.status().code() == Code::kFailedPrecondition &&
+                        output.status().reason() == Reason::kNone;  // A file system gives a reason.
+  if (!output.ok() && !has_none) {
+    return output.status().WithContext("cannot make the task's output directory");
+  }
   settings->Set("mapreduce.task.output.dir",
                 output.ok() ? task.file_system().uri() + *output : kNoOutputFolder);
+  return Status::Ok();
 }
 
 // The value with each $NAME in it replaced. Any other '$' stays.
@@ -130,8 +136,9 @@ void AddCommandLine(std::string_view text, std::map<std::string, std::string>* v
 
 }  // namespace
 
-std::vector<std::string> TaskEnvironment(TaskContext& task, const JobOptions& options, bool is_map,
-                                         const FileSplit* split, const std::string& folder) {
+StatusOr<std::vector<std::string>> TaskEnvironment(TaskContext& task, const JobOptions& options,
+                                                   bool is_map, const FileSplit* split,
+                                                   const std::string& folder) {
   std::map<std::string, std::string> variables;
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string_view text = *entry;
@@ -142,7 +149,7 @@ std::vector<std::string> TaskEnvironment(TaskContext& task, const JobOptions& op
   }
   AddConfigured(options, is_map, &variables);
   JobOptions settings = options;
-  AddTask(task, is_map, split, folder, &settings);
+  RETURN_IF_ERROR(AddTask(task, is_map, split, folder, &settings));
   for (const auto& [old_name, new_name] : kOldJobNames) {
     if (const auto value = settings.Get(new_name)) settings.Set(std::string(old_name), *value);
   }

@@ -13,7 +13,9 @@
 namespace tusk::mapreduce {
 
 // `split`: of a mapper, else null. `folder`: where the program runs.
-std::vector<std::string> TaskEnvironment(TaskContext& task, const JobOptions& options, bool is_map,
-                                         const FileSplit* split, const std::string& folder);
+// Makes the attempt's output directory, if the task has one, and fails if that cannot be done.
+StatusOr<std::vector<std::string>> TaskEnvironment(TaskContext& task, const JobOptions& options,
+                                                   bool is_map, const FileSplit* split,
+                                                   const std::string& folder);
 
 }  // namespace tusk::mapreduce

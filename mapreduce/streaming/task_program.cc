@@ -39,7 +39,8 @@ StatusOr<std::unique_ptr<TaskProgram>> TaskProgram::Start(
   ASSIGN_OR_RETURN(child.directory, MakeTaskFolder(scratch, task.work_directory()));
   ASSIGN_OR_RETURN(child.argv, SplitCommand(command));
   ASSIGN_OR_RETURN(child.argv[0], FindTaskProgram(child.directory, child.argv[0]));
-  child.environment = TaskEnvironment(task, options, is_map, split, child.directory);
+  ASSIGN_OR_RETURN(child.environment,
+                   TaskEnvironment(task, options, is_map, split, child.directory));
   child.memory_key = is_map ? stream_option::kMapMemory : stream_option::kReduceMemory;
   const int64_t memory_mb = NumberOption(options, child.memory_key.c_str(), kMemoryMb);
   child.memory_limit_bytes = (memory_mb > 0 ? memory_mb : kMemoryMb) << 20;
