@@ -1,7 +1,6 @@
 #include "mapreduce/python/python_operator.h"
 
-#include <cstdlib>
-
+#include "mapreduce/engine/plan/task_timeout.h"
 #include "mapreduce/python/task_service.h"
 #include "mapreduce/python/workers.h"
 
@@ -26,8 +25,7 @@ class PythonOperator final : public Operator {
 
   Status Run(TaskContext& task, Inputs& inputs) override {
     task_ = &task;
-    timeout_ = std::chrono::milliseconds(
-        std::atoll(task.Option("mapreduce.task.timeout").value_or("0").c_str()));
+    timeout_ = ParseTaskTimeout(task.Option(kTaskTimeoutKey), Duration(0));
     ASSIGN_OR_RETURN(worker_, TakeWorker(task));
     TaskService service(&task, &inputs);
     RETURN_IF_ERROR(Send(TaskMessage(inputs)));

@@ -22,6 +22,10 @@ constexpr Duration kTasksEnd = std::chrono::seconds(5);
 }  // namespace
 
 Status LocalProcess::Start(const SessionFolder& session) {
+  // No submission checks this key here, and tasks cannot refuse it. They take a negative value as 0.
+  auto task_timeout = keys::kTaskTimeout;
+  task_timeout.min = IntKey().min;
+  RETURN_IF_ERROR(session.configuration.Get(task_timeout).status());
   const yarnlite::Resource machine = yarnlite::MachineResources();
   ASSIGN_OR_RETURN(const int64_t vcores, session.configuration.Get(keys::kRunnerVcores));
   ASSIGN_OR_RETURN(const int64_t memory_mb, session.configuration.Get(keys::kRunnerMemoryMb));

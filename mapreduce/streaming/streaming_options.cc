@@ -6,6 +6,7 @@
 #include <cctype>
 
 #include "common/base/text.h"
+#include "mapreduce/engine/plan/task_timeout.h"
 #include "mapreduce/formats/file_input.h"
 #include "mapreduce/formats/sequence_file.h"
 #include "mapreduce/formats/text_encoding.h"
@@ -124,7 +125,7 @@ Status CheckNumbers(const JobOptions& options) {
       {stream_option::kReduces, 0},         {stream_option::kMapKeyFields, 0},
       {stream_option::kReduceKeyFields, 0}, {stream_option::kPartitionFields, 0},
       {stream_option::kTruncateLimit, -1},  {stream_option::kMapMemory, -1},
-      {stream_option::kReduceMemory, -1},   {stream_option::kTimeout, 0},
+      {stream_option::kReduceMemory, -1},   {kTaskTimeoutKey, 0},
   };
   for (const auto& [key, least] : kNumbers) {
     const std::string text = options.Get(key).value_or("");

@@ -50,7 +50,6 @@ inline constexpr const char* kPartitionFields = "num.key.fields.for.partition";
 inline constexpr const char* kFieldSeparator = "mapreduce.map.output.key.field.separator";
 inline constexpr const char* kMapMemory = "mapreduce.map.memory.mb";
 inline constexpr const char* kReduceMemory = "mapreduce.reduce.memory.mb";
-inline constexpr const char* kTimeout = "mapreduce.task.timeout";  // milliseconds; 0: none
 inline constexpr const char* kReduces = "mapreduce.job.reduces";
 // The number of map tasks. It has a key of its own, as mapreduce.job.maps is only a wish.
 inline constexpr const char* kMapTasks = "stream.map.tasks";

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/clock.h"
+#include "mapreduce/engine/plan/task_timeout.h"
 #include "mapreduce/streaming/line_protocol.h"
 #include "mapreduce/streaming/streaming_phases.h"
 #include "mapreduce/streaming/task_environment.h"
@@ -15,7 +16,7 @@ namespace {
 
 // Hadoop's defaults for a task.
 constexpr int64_t kMemoryMb = 1024;
-constexpr int64_t kTimeoutMillis = 600'000;
+constexpr Duration kSilenceLimit = std::chrono::minutes(10);
 
 // A line of stderr: a counter, a status, or words for whoever looks for what went wrong.
 void TakeNote(TaskContext& task, const std::string& reporter_prefix, std::string_view line) {
@@ -44,8 +45,7 @@ StatusOr<std::unique_ptr<TaskProgram>> TaskProgram::Start(
   child.memory_key = is_map ? stream_option::kMapMemory : stream_option::kReduceMemory;
   const int64_t memory_mb = NumberOption(options, child.memory_key.c_str(), kMemoryMb);
   child.memory_limit_bytes = (memory_mb > 0 ? memory_mb : kMemoryMb) << 20;
-  child.silence_limit =
-      std::chrono::milliseconds(NumberOption(options, stream_option::kTimeout, kTimeoutMillis));
+  child.silence_limit = ParseTaskTimeout(options.Get(kTaskTimeoutKey), kSilenceLimit);
   // The runner holds a line more than once on its way to the shuffle or the output.
   child.max_line_bytes =
       static_cast<size_t>(std::max(task.memory().budget() / 2, MaxRecordBytes(task)));

@@ -81,6 +81,7 @@ refused_at_once "--mode is disk or memory, not quick" $run --mode=quick wordcoun
 refused_at_once "tusk.job.mode is 'quick': it is either disk or memory" $run -D tusk.job.mode=quick wordcount /text /out
 refused_at_once 'mapreduce.task.io.sort.mb = "lots"' $run -D mapreduce.task.io.sort.mb=lots wordcount /text /out
 refused_at_once 'mapreduce.job.reduces = "many"' $run -D mapreduce.job.reduces=many wordcount /text /out
+refused_at_once 'mapreduce.task.timeout = "10m"' $run -D mapreduce.task.timeout=10m wordcount /text /out
 refused_at_once "-D nonsense: expected key=value" $run -D nonsense wordcount /text /out
 refused_at_once "unknown option --mdoe (did you mean --mode?)" $run --mdoe=disk wordcount /text /out
 refused_at_once "unknown option --nope" $run --nope wordcount /text /out

@@ -166,6 +166,10 @@ class Submit(WithFolder):
         options = "--conf", "spark.hadoop.mapreduce.task.timeout=300", "--conf", "spark.task.maxFailures=1"
         self.expect(self.submit(STUCK, *options), 1, complaint="mapreduce.task.timeout")
 
+    def test_a_time_limit_with_a_unit_is_refused(self):
+        options = "--conf", "spark.hadoop.mapreduce.task.timeout=10m"
+        self.expect(self.submit(STUCK, *options), 1, complaint='mapreduce.task.timeout = "10m"')
+
     def stuck(self):
         os.mkdir(f"{self.folder}/pids")
         # A shell that runs the tests in the background has them ignore SIGINT.

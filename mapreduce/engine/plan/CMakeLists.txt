@@ -12,4 +12,4 @@ tusk_library(
        local_directories.cc
        job_protocol.cc
   DEPS common_base common_concurrent xxhash ${CMAKE_DL_LIBS})
-tusk_test(mapreduce_plan_test SRCS local_directories_test.cc DEPS mapreduce_plan common_testing LABELS unit)
+tusk_test(mapreduce_plan_test SRCS local_directories_test.cc task_timeout_test.cc DEPS mapreduce_plan common_testing LABELS unit)

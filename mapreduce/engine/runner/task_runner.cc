@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "common/base/log.h"
-#include "common/base/text.h"
 #include "mapreduce/engine/plan/local_directories.h"
+#include "mapreduce/engine/plan/task_timeout.h"
 
 namespace tusk::mapreduce {
 namespace {
@@ -18,14 +18,6 @@ struct Overloaded : Ts... {
 };
 template <class... Ts>
 Overloaded(Ts...) -> Overloaded<Ts...>;
-
-// Where the job says nothing its tasks may take their time.
-template <class Options>
-Duration TaskTimeout(const Options& options) {
-  const auto it = options.find("mapreduce.task.timeout");
-  if (it == options.end()) return std::chrono::milliseconds(0);
-  return std::chrono::milliseconds(ParseNumber<int64_t>(Trim(it->second)).value_or(0));
-}
 
 }  // namespace
 
@@ -69,7 +61,11 @@ void TaskRunner::Receive(ToRunner message) {
                      return Stop(FailedPreconditionError(welcome.refusal));
                    MutexLock lock(mu_);
                    job_options_ = {welcome.options.begin(), welcome.options.end()};
-                   task_timeout_ = TaskTimeout(job_options_);
+                   // Where the job says nothing its tasks may take their time.
+                   if (const auto it = job_options_.find(kTaskTimeoutKey);
+                       it != job_options_.end()) {
+                     task_timeout_ = ParseTaskTimeout(it->second, Duration(0));
+                   }
                  },
                  [&](std::shared_ptr<const StagePlan>& plan) {
                    MutexLock lock(mu_);

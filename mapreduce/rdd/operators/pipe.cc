@@ -3,8 +3,8 @@
 #include <unistd.h>
 
 #include <cstdio>
-#include <cstdlib>
 
+#include "mapreduce/engine/plan/task_timeout.h"
 #include "mapreduce/rdd/encoded_op.h"
 #include "mapreduce/streaming/streaming_child.h"
 
@@ -40,9 +40,8 @@ struct PipeOp final : EncodedOpOf<PipeOp> {
   mapreduce::StreamingChildOptions ChildOptions(TaskContext& task) {
     mapreduce::StreamingChildOptions options{argv, EnvironmentWith(environment),
                                              task.work_directory()};
-    const std::string timeout = task.Option("mapreduce.task.timeout").value_or("600000");
-    options.silence_limit =
-        std::chrono::milliseconds(std::clamp<int64_t>(std::atoll(timeout.c_str()), 0, INT32_MAX));
+    options.silence_limit = mapreduce::ParseTaskTimeout(task.Option(mapreduce::kTaskTimeoutKey),
+                                                        std::chrono::minutes(10));
     options.on_output = [this](std::string_view line) { return passed_on = out().Add(line, ""); };
     options.on_error = [&task](std::string_view line) {
       std::fprintf(stderr, "%.*s\n", static_cast<int>(line.size()), line.data());
