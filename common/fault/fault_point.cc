@@ -128,7 +128,8 @@ std::vector<std::string> FaultPointNames() {
 
 Status ArmFaults(std::string_view text) {
   std::vector<std::pair<std::string_view, Fault>> faults;
-  for (const std::string& part : SplitNonEmpty(text, ',')) {
+  for (const std::string_view part : Split(text, ',')) {
+    if (part.empty()) continue;
     const size_t equals = part.find('=');
     if (equals == std::string_view::npos) {
       return InvalidArgumentError("fault \"" + std::string(part) + "\": expected NAME=ACTION");
