@@ -2,6 +2,7 @@
 
 #include <cmath>
 #include <cstdio>
+#include <ctime>
 
 namespace tusk {
 namespace {
@@ -50,6 +51,16 @@ std::string GroupedText(int64_t count) {
 
 std::string TimesText(double ratio) {
   return Print(ratio < 9.95 ? "%.1f times" : "%.0f times", ratio);
+}
+
+std::string DateText(int64_t ms) {
+  const time_t seconds = ms / 1000;
+  tm parts{};
+  char text[64] = "";
+  if (::localtime_r(&seconds, &parts) != nullptr) {
+    std::strftime(text, sizeof(text), "%F %T %Z", &parts);
+  }
+  return text;
 }
 
 std::string PercentText(double fraction) {

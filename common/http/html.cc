@@ -46,6 +46,25 @@ th, td { padding: 0.25em 1.4em 0.25em 0; text-align: left; vertical-align: top;
          border-bottom: 1px solid var(--rule); }
 th { color: var(--soft); font-weight: 600; }
 .figures :is(th, td):not(:first-child) { text-align: right; white-space: nowrap; }
+.alert { background: var(--panel); border-left: 4px solid var(--bad); padding: 0.6em 1em; }
+pre.alert { font-size: 0.88em; }
+.tiles { display: flex; flex-wrap: wrap; gap: 0.6em; margin: 1em 0 1.4em; }
+.tiles div { flex: 1 1 8em; padding: 0.5em 0.8em; border-radius: 6px; background: var(--panel); }
+.tiles dt { color: var(--soft); font-size: 0.85em; } .tiles dd { margin: 0; font-weight: 600; }
+.log { padding: 0.6em; background: var(--panel); font-size: 0.8em; }
+input, button { font: inherit; } input { width: 30em; max-width: 70%; }
+footer { margin-top: 2.5em; color: var(--soft); font-size: 0.85em; }
+.records table { width: 100%; } .records td:last-child, .facts td + td { overflow-wrap: anywhere; }
+@media (max-width: 700px) {
+  h1 { font-size: 1.15em; } h2 { font-size: 1.05em; } nav { gap: 0 0.8em; font-size: 0.85em; }
+  .records :is(table, tbody, tr) { display: block; }
+  .records tr:first-child, .records td:empty { display: none; }
+  .records tr { padding: 0.5em 0; border-bottom: 1px solid var(--rule); }
+  .records td { display: block; padding: 0; border: 0; overflow-wrap: anywhere; }
+  .records td + td { padding-left: 7em; }
+  .records td + td::before { content: attr(data-label); float: left; margin-left: -7em;
+                             color: var(--soft); }
+}
 svg:not([width]) { width: 100%; height: auto; }
 svg text { font-size: 12.5px; fill: var(--ink); }
 .grid { stroke: var(--rule); }
@@ -79,8 +98,8 @@ const char* StyleOfState(std::string_view state) {
   constexpr std::pair<const char*, std::string_view> kWordsOfStyle[] = {
       {"good", "succeeded finished live active healthy registered"},
       {"busy", "running"},
-      {"warn", "killed decommissioning decommissioned stale"},
-      {"bad", "failed lost dead unhealthy unreachable corrupt missing"}};
+      {"warn", "killed decommissioning decommissioned stale lagging"},
+      {"bad", "failed lost dead unhealthy unreachable corrupt missing full"}};
   for (const auto& [style, words] : kWordsOfStyle) {
     for (const std::string_view word : Split(words, ' ')) {
       if (EqualsIgnoringCase(word, state)) return style;

@@ -145,6 +145,7 @@ StatusOr<DatanodeOptions> ReadDatanodeOptions(const Configuration& conf) {
   RETURN_IF_ERROR(CheckDaemonSecurity(conf));
   DatanodeOptions options;
   RETURN_IF_ERROR(ReadAddresses(conf, &options));
+  options.links = ClusterLinks::ForHdfs(conf);
   ASSIGN_OR_RETURN(const std::vector<std::string> dirs, conf.Get(keys::kDataDirs));
   ASSIGN_OR_RETURN(options.volumes, ParseDataDirs(dirs));
   ASSIGN_OR_RETURN(const std::string mode, conf.Get(keys::kDataDirMode));

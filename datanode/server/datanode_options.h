@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "common/config/configuration.h"
+#include "common/http/cluster_links.h"
 #include "common/net/host_port.h"
 #include "datanode/storage/volume.h"
 #include "datanode/storage/volume_scanner.h"
@@ -18,6 +19,7 @@ struct DatanodeOptions {
   HostPort ipc;       // dfs.datanode.ipc.address
   HostPort http;      // dfs.datanode.http.address
   HostPort recovery;  // tusk.datanode.link.address
+  ClusterLinks links;
   // Where each NameNode waits for DataNodes, never empty.
   std::vector<HostPort> namenodes;
   // What we register as. One spelling for ever: clients compare it literally.

@@ -278,6 +278,7 @@ Status DatanodeServer::Impl::OpenHttp() {
   StatusPageFacts facts;
   facts.name = DataAddress();
   facts.software_version = kSoftwareVersion;
+  facts.links = options_.links;
   for (const NamenodeSession& session : namenodes_) {
     facts.namenodes.push_back(
         {session.address.ToString(), [link = session.link.get()] { return link->registered(); }});

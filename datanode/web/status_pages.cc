@@ -1,6 +1,7 @@
 #include "datanode/web/status_pages.h"
 
-#include "common/http/html.h"
+#include "common/base/quantity.h"
+#include "common/http/daemon_page.h"
 #include "common/metrics/jmx_json.h"
 
 namespace tusk::datanode {
@@ -28,28 +29,33 @@ std::string VolumeInfoJson(const ReplicaStore* store) {
   return json + "}";
 }
 
-std::string MiB(int64_t bytes) {
-  return std::to_string(bytes >> 20) + " MiB";
-}
-
-std::string Page(const ReplicaStore* store, const StatusPageFacts& facts) {
-  std::string state = "Tusk " + facts.software_version + ". ";
-  for (const NamenodeFacts& namenode : facts.namenodes) {
-    state += "NameNode " + namenode.address + ": " +
-             (namenode.registered() ? "registered" : "not reached") + ". ";
-  }
-  state += "Pool " + store->identity().block_pool_id + ". " + std::to_string(facts.streams()) +
-           " block streams are moving.";
-  Html rows;
+std::string Page(const ReplicaStore* store, const StatusPageFacts& facts,
+                 const HttpRequest& request) {
+  std::vector<HtmlCells> volumes;
   for (const VolumeReport& volume : store->VolumeReports()) {
-    rows += HtmlRow({volume.dir, StorageTypeName(volume.type), volume.replicas,
-                     MiB(volume.space.dfs_used_bytes), MiB(volume.space.remaining_bytes),
-                     volume.space.failed ? "failed" : "ok"});
+    volumes.push_back({volume.dir, HtmlState(volume.space.failed ? "failed" : "healthy"),
+                       StorageTypeName(volume.type), GroupedText(volume.replicas),
+                       HtmlBytes(volume.space.dfs_used_bytes),
+                       HtmlBytes(volume.space.remaining_bytes)});
   }
-  return HtmlPage("DataNode " + facts.name,
-                  HtmlParagraph(state) +
-                      HtmlTable({"Volume", "Type", "Replicas", "Used", "Free", "State"}, rows) +
-                      Markup("<p><a href=/jmx>/jmx</a> <a href=/prom>/prom</a></p>\n"));
+  std::vector<HtmlCells> namenodes;
+  namenodes.reserve(facts.namenodes.size());
+  for (const NamenodeFacts& namenode : facts.namenodes) {
+    namenodes.push_back({namenode.address,
+                         HtmlState(namenode.registered() ? "registered" : "unreachable"),
+                         store->identity().block_pool_id});
+  }
+  const Html body =
+      HtmlTiles({{"Replicas", GroupedText(store->replica_count())},
+                 {"Used", HtmlBytesOf(Sum(store, &StorageReport::dfs_used_bytes),
+                                      Sum(store, &StorageReport::capacity_bytes))},
+                 {"Block streams", facts.streams()}}) +
+      HtmlHeading("Volumes") +
+      HtmlRecords({"Volume", "State", "Type", "Replicas", "Used", "Free"}, volumes, "None.") +
+      HtmlHeading("NameNodes") +
+      HtmlRecords({"NameNode", "State", "Block pool"}, namenodes, "None.") + HtmlMetricsLinks();
+  return HtmlPage(facts.links.Header(request, ClusterPart::kWorkers), "DataNode " + facts.name,
+                  body);
 }
 
 }  // namespace
@@ -108,8 +114,9 @@ std::vector<MetricsBean> AddStorageBeans(MetricsRegistry* registry, const Replic
 }
 
 void AddStatusPage(HttpServer* server, const ReplicaStore* store, const StatusPageFacts& facts) {
-  server->Route("GET", "/",
-                [store, facts](HttpRequest&) { return HttpResponse::Html(Page(store, facts)); });
+  server->Route("GET", "/", [store, facts](HttpRequest& request) {
+    return HttpResponse::Html(Page(store, facts, request));
+  });
 }
 
 }  // namespace tusk::datanode

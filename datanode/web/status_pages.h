@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "common/http/cluster_links.h"
 #include "common/http/http_server.h"
 #include "common/metrics/registry.h"
 #include "datanode/storage/replica_store.h"
@@ -17,8 +18,9 @@ struct NamenodeFacts {
 };
 
 struct StatusPageFacts {
-  std::string name;  // "127.0.10.1:9866"
-  std::string software_version;
+  std::string name;              // "127.0.10.1:9866"
+  std::string software_version;  // Hadoop's, for the tools that read /jmx.
+  ClusterLinks links;
   std::vector<NamenodeFacts> namenodes;
   std::function<int()> streams;
 };

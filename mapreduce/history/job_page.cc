@@ -171,15 +171,15 @@ Html StateHtml(ProgramState state) {
   return Markup("<b class=\"{}\">{}</b>", {style, ProgramStateName(state)});
 }
 
-std::string RenderJobPage(const ProgramStatus& status, const ProgramDetail& detail,
-                          int64_t now_ms) {
+std::string RenderJobPage(const ProgramStatus& status, const ProgramDetail& detail, int64_t now_ms,
+                          const PageHeader& header) {
   const JobView job(status, detail, now_ms);
   Html body;
   for (const auto section :
        {Summary, Findings, Graph, Tasks, Failures, Partitions, Cached, StageTable, CounterTables}) {
     body += section(job);
   }
-  return HtmlPage(status.name.empty() ? status.application_id : status.name, body,
+  return HtmlPage(header, status.name.empty() ? status.application_id : status.name, body,
                   job.running() ? kRefreshSeconds : 0);
 }
 

@@ -1,5 +1,5 @@
 // The page of a program, running or finished (docs/jobs.md). Its driver and the history server
-// both make it from the same two values. It has no links, so it works under any address.
+// both make it from the same two values.
 #pragma once
 
 #include <string>
@@ -10,8 +10,9 @@
 
 namespace tusk::mapreduce {
 
-// `now_ms` matters only while the program runs.
-std::string RenderJobPage(const ProgramStatus& status, const ProgramDetail& detail, int64_t now_ms);
+// `now_ms` matters only while the program runs. A page that is saved to a file has no `header`.
+std::string RenderJobPage(const ProgramStatus& status, const ProgramDetail& detail, int64_t now_ms,
+                          const PageHeader& header = {});
 
 // Returns the state's name in its colour.
 Html StateHtml(ProgramState state);

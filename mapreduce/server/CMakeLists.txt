@@ -37,6 +37,7 @@ tusk_library(
        client
        common_grpc
        common_http
+       common_pages
        common_rpc
        common_config
        common_security

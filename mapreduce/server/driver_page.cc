@@ -34,18 +34,19 @@ std::string UrlOf(const Configuration& configuration, const StringKey& key,
 
 }  // namespace
 
-Status DriverPage::Start(const Configuration& configuration, const std::string& host,
-                         const Driver* driver) {
+Status DriverPage::Start(const Configuration& configuration, const ClusterLinks& links,
+                         const std::string& host, const Driver* driver) {
   ASSIGN_OR_RETURN(file_, configuration.Get(keys::kJobPageFile));
   ASSIGN_OR_RETURN(const int64_t port, configuration.Get(keys::kJobPagePort));
   if (port < 0) return Status::Ok();
-  Status status = Listen({host, static_cast<int>(port)}, driver);
-  if (!status.ok() && port != 0) status = Listen({host, 0}, driver);
+  Status status = Listen({host, static_cast<int>(port)}, links, driver);
+  if (!status.ok() && port != 0) status = Listen({host, 0}, links, driver);
   if (!status.ok()) LOG_WARN("the job has no page: {}", status);
   return Status::Ok();
 }
 
-Status DriverPage::Listen(const HostPort& address, const Driver* driver) {
+Status DriverPage::Listen(const HostPort& address, const ClusterLinks& links,
+                          const Driver* driver) {
   // Visitors get one thread and little memory: the driver has its program to run.
   auto server =
       std::make_unique<HttpServer>(HttpServerOptions{.bind = address,
@@ -53,10 +54,11 @@ Status DriverPage::Listen(const HostPort& address, const Driver* driver) {
                                                      .max_body_bytes = 0,
                                                      .max_connections = 64,
                                                      .send_timeout = std::chrono::seconds(5)});
-  server->Route("GET", "/", [driver](HttpRequest&) {
+  server->Route("GET", "/", [driver, links](HttpRequest& request) {
     ProgramDetail detail;
     const ProgramStatus status = driver->Snapshot(&detail);
-    return HttpResponse::Html(RenderJobPage(status, detail, Clock::Real()->WallMillis()));
+    return HttpResponse::Html(RenderJobPage(status, detail, Clock::Real()->WallMillis(),
+                                            links.Header(request, ClusterPart::kJobs)));
   });
   try {
     RETURN_IF_ERROR(server->Start());

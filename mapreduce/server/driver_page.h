@@ -7,6 +7,7 @@
 #include <string>
 
 #include "common/config/configuration.h"
+#include "common/http/cluster_links.h"
 #include "common/http/http_server.h"
 #include "mapreduce/engine/driver/driver.h"
 
@@ -15,14 +16,15 @@ namespace tusk::mapreduce {
 class DriverPage {
  public:
   // Listens on `host`, as tusk.job.page.port says. Fails only for a key that cannot be read.
-  Status Start(const Configuration& configuration, const std::string& host, const Driver* driver);
+  Status Start(const Configuration& configuration, const ClusterLinks& links,
+               const std::string& host, const Driver* driver);
   // Returns "http://host:port", or nothing if there is no page.
   const std::string& url() const { return url_; }
   // Writes tusk.job.page.file, if that is set.
   void Save(const ProgramStatus& last, const ProgramDetail& detail) const;
 
  private:
-  Status Listen(const HostPort& address, const Driver* driver);
+  Status Listen(const HostPort& address, const ClusterLinks& links, const Driver* driver);
 
   std::unique_ptr<HttpServer> server_;
   std::string url_;

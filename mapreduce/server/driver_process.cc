@@ -74,7 +74,9 @@ Status DriverProcess::Start() {
   if (environment_.unmanaged_token) options.local_directory = environment_.log_directory;
   driver_ = std::make_unique<Driver>(std::move(options), file_system_, committer_.get(),
                                      Clock::Real(), &timer_);
-  RETURN_IF_ERROR(page_.Start(environment_.configuration, environment_.host, driver_.get()));
+  RETURN_IF_ERROR(page_.Start(environment_.configuration,
+                              ClusterLinks::ForYarn(environment_.configuration), environment_.host,
+                              driver_.get()));
   if (!page_.url().empty())
     driver_->SetPageUrl(ProxyUrl(environment_.configuration, driver_->application_id()));
   RETURN_IF_ERROR(StartServers());

@@ -58,7 +58,8 @@ Status LocalProcess::StartDriver(const SessionFolder& session, int slots) {
   if (!mark) committer_->LeaveOutSuccessFile();
   driver_ = std::make_unique<Driver>(std::move(options), file_system_, committer_.get(),
                                      Clock::Real(), &timer_);
-  RETURN_IF_ERROR(page_.Start(configuration, "127.0.0.1", driver_.get()));
+  RETURN_IF_ERROR(
+      page_.Start(configuration, ClusterLinks::ForHdfs(configuration), "127.0.0.1", driver_.get()));
   driver_->SetPageUrl(page_.url());
   return Status::Ok();
 }

@@ -193,6 +193,7 @@ StatusOr<NamenodeOptions> NamenodeOptions::FromConfiguration(const Configuration
   ASSIGN_OR_RETURN(options.journal_timeouts, JournalTimeouts::FromConfiguration(conf));
   ASSIGN_OR_RETURN(options.answers_carry_txid, conf.Get(keys::kStateContext));
   RETURN_IF_ERROR(ReadAddresses(conf, &options));
+  options.links = ClusterLinks::ForHdfs(for_all, options.nameservice.own_id);
   ASSIGN_OR_RETURN(options.cluster_secret_file, conf.Get(keys::kClusterSecretFile));
   ASSIGN_OR_RETURN(options.groups, GroupMappingOptions::FromConfiguration(conf));
   ASSIGN_OR_RETURN(options.proxy_users, ProxyUsers::FromConfiguration(conf));

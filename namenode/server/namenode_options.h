@@ -4,6 +4,7 @@
 #include <string>
 
 #include "common/config/configuration.h"
+#include "common/http/cluster_links.h"
 #include "common/net/host_port.h"
 #include "common/rpc/proxy_users.h"
 #include "common/security/group_mapping.h"
@@ -27,6 +28,7 @@ struct NamenodeOptions {
   HostPort rpc_address;  // as clients know it
   HostPort rpc_bind;     // names and addresses of this machine from here on
   HostPort http_bind;
+  ClusterLinks links;
   HostPort link_bind;
   std::string cluster_secret_file;
   GroupMappingOptions groups;

@@ -420,7 +420,7 @@ class NamenodeServer::Parts final : public LogGate {
                             .load_ms = loaded_ms_ - started_ms_};
     beans_ = std::make_unique<NamenodeBeans>(view, &registry_);
     AddMetricsRoutes(http_.get(), &registry_);
-    AddNamenodePages(http_.get(), view);
+    AddNamenodePages(http_.get(), view, options_.links);
     return http_->Start();
   }
 

@@ -1,3 +1,3 @@
 tusk_library(namenode_web SRCS fsck.cc health_beans.cc image_transfer.cc namenode_beans.cc namenode_pages.cc
              DEPS namenode_blocks namenode_ha namenode_namesystem common_concurrent common_http common_io common_metrics
-                  common_rpc common_security)
+                  common_pages common_rpc common_security)

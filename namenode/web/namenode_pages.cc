@@ -1,10 +1,11 @@
 #include "namenode/web/namenode_pages.h"
 
-#include <spdlog/fmt/fmt.h>
-
+#include <string>
 #include <utility>
+#include <vector>
 
-#include "common/http/html.h"
+#include "common/base/quantity.h"
+#include "common/http/daemon_page.h"
 #include "namenode/ha/health_monitor.h"
 #include "namenode/namesystem/namesystem.h"
 #include "namenode/web/fsck.h"
@@ -14,77 +15,115 @@
 namespace tusk::namenode {
 namespace {
 
-std::string Size(int64_t bytes) {
-  constexpr const char* kUnits[] = {"B", "KB", "MB", "GB", "TB", "PB"};
-  auto value = static_cast<double>(bytes);
-  size_t unit = 0;
-  for (; value >= 1024 && unit < 5; ++unit) value /= 1024;
-  return unit == 0 ? fmt::format("{} B", bytes) : fmt::format("{:.2f} {}", value, kUnits[unit]);
-}
-
-Html Bad(const Html& text) {
-  return Markup("<span class=bad>{}</span>", {text});
-}
-
-Html SafeModeText(const NamenodeView& view) {
-  if (!view.blocks->InSafeMode()) return Markup("<p class=good>Safe mode is off.</p>\n");
+// What the operator must know before anything else.
+Html Alerts(const NamenodeView& view) {
+  Html alerts;
+  if (!view.IsAlone()) {
+    for (const Trouble& trouble : view.health->troubles().Told()) {
+      alerts += HtmlAlert(trouble.ToString());
+    }
+  }
+  if (const int64_t missing = view.blocks->Stats().missing_blocks; missing > 0) {
+    alerts += HtmlAlert(
+        Markup("Blocks without any replica: {}. <code>hdfs fsck /</code> names their files.",
+               {GroupedText(missing)}));
+  }
+  if (!view.blocks->InSafeMode()) return alerts;
   const BlockManager::Totals totals = view.blocks->GetTotals();
   const double percent = totals.complete == 0 ? 100.0
                                               : 100.0 * static_cast<double>(totals.reported) /
                                                     static_cast<double>(totals.complete);
-  return Markup("<p class=bad>Safe mode is ON ({} % of the blocks reported). {}</p>\n",
-                {percent, view.blocks->SafeModeTip()});
+  return alerts + HtmlAlert(Markup("Safe mode is ON ({} % of the blocks reported). {}",
+                                   {percent, view.blocks->SafeModeTip()}));
 }
 
 Html Overview(const NamenodeView& view) {
   const FsStats stats = view.blocks->Stats();
   const NamesystemCounts counts = view.namesystem->Counts();
+  return HtmlTiles({{"Used", HtmlBytesOf(stats.used_bytes, stats.capacity_bytes)},
+                    {"Free", HtmlBytes(stats.remaining_bytes)},
+                    {"Files and directories", GroupedText(counts.inodes)},
+                    {"Blocks", GroupedText(counts.blocks)}});
+}
+
+Html Details(const NamenodeView& view) {
+  const FsStats stats = view.blocks->Stats();
+  const NamesystemCounts counts = view.namesystem->Counts();
   Html rows;
+  rows += HtmlRow({"Safe mode", view.blocks->InSafeMode() ? "on" : "off"});
+  rows += HtmlRow({"Missing blocks", HtmlTroubleCount(stats.missing_blocks)});
+  rows += HtmlRow({"Blocks with corrupt replicas", HtmlTroubleCount(stats.corrupt_blocks)});
+  rows += HtmlRow({"Blocks with too few replicas", HtmlTroubleCount(stats.under_replicated)});
+  rows += HtmlRow({"Replicas to be deleted", GroupedText(stats.pending_deletion_blocks)});
+  rows += HtmlRow({"Files being written", GroupedText(counts.open_files)});
+  rows += HtmlRow({"Last edit", GroupedText(counts.last_txid.value())});
+  rows += HtmlRow({"Started", DateText(view.started_ms)});
   rows += HtmlRow({"Cluster", view.namespace_info.cluster_id});
   rows += HtmlRow({"Block pool", view.namespace_info.block_pool_id});
-  rows += HtmlRow({"Capacity", Size(stats.capacity_bytes)});
-  rows += HtmlRow({"Used by the DFS", Size(stats.used_bytes)});
-  rows += HtmlRow({"Left", Size(stats.remaining_bytes)});
-  rows += HtmlRow({"Files and directories", counts.inodes});
-  rows += HtmlRow({"Files being written", counts.open_files});
-  rows += HtmlRow({"Blocks", counts.blocks});
-  rows += HtmlRow({"Blocks with too few replicas", stats.under_replicated});
-  rows += HtmlRow({"Missing blocks", stats.missing_blocks});
-  rows += HtmlRow({"Blocks with corrupt replicas", stats.corrupt_blocks});
-  rows += HtmlRow({"Replicas to be deleted", stats.pending_deletion_blocks});
-  rows += HtmlRow({"Last transaction", counts.last_txid.value()});
-  return HtmlHeading("Overview") + HtmlTable({}, rows);
+  return HtmlHeading("Details") + Markup("<div class=\"facts\">{}</div>\n", {HtmlTable({}, rows)});
+}
+
+Html LinkToDatanode(const DatanodeId& id) {
+  return HtmlLink("http://" + HostPort{id.ip_addr, id.info_port}.ToString() + "/", id.XferAddr());
 }
 
 Html Datanodes(const NamenodeView& view) {
-  Html rows;
-  const auto add = [&](DatanodeReportType type, const Html& state) {
+  std::vector<HtmlCells> rows;
+  const auto add = [&](DatanodeReportType type, const char* liveness) {
     for (const DatanodeInfo& node : view.datanodes->Report(type)) {
-      const std::string admin = node.admin_state == AdminState::kNormal
-                                    ? std::string()
-                                    : std::string(", ") + AdminText(node.admin_state);
-      rows += HtmlRow({node.id.XferAddr(), node.network_location, state + admin,
-                       Size(node.capacity_bytes), Size(node.dfs_used_bytes),
-                       Size(node.remaining_bytes), node.num_blocks, node.xceiver_count});
+      Html state = HtmlState(liveness);
+      if (node.admin_state != AdminState::kNormal) {
+        state += " " + HtmlState(AdminText(node.admin_state));
+      }
+      rows.push_back({LinkToDatanode(node.id), state, node.network_location,
+                      HtmlBytesOf(node.dfs_used_bytes, node.capacity_bytes),
+                      HtmlBytes(node.remaining_bytes), GroupedText(node.num_blocks),
+                      node.xceiver_count});
     }
   };
-  add(DatanodeReportType::kLive, Markup("<span class=good>live</span>"));
-  add(DatanodeReportType::kDead, Bad("dead"));
-  return HtmlHeading("DataNodes") +
-         HtmlTable({"Address", "Rack", "State", "Capacity", "Used", "Left", "Blocks", "Streams"},
-                   rows);
+  add(DatanodeReportType::kDead, "dead");
+  add(DatanodeReportType::kLive, "live");
+  return Markup("<h2 id=\"datanodes\">DataNodes</h2>\n") +
+         HtmlRecords({"DataNode", "State", "Rack", "Used", "Free", "Blocks", "Streams"}, rows,
+                     "No DataNode has registered.");
+}
+
+const char* JournalStateText(const HealthMonitor::JournalHealth& journal) {
+  const JournalStatus& status = journal.status;
+  if (!status.error.empty()) return "unreachable";
+  if (!status.known) return "unknown";
+  if (!status.state.failure.empty()) return "failed";
+  if (status.state.low_on_room) return "full";
+  if (!status.counts) return "joining";
+  return journal.in_trouble ? "lagging" : "healthy";
+}
+
+Html Journalnodes(const NamenodeView& view) {
+  if (view.IsAlone()) return {};
+  std::vector<HtmlCells> rows;
+  for (const HealthMonitor::JournalHealth& journal : view.health->Journals()) {
+    const JournalStatus& status = journal.status;
+    Html name = status.name;
+    if (const auto rpc = ParseHostPort(status.name, 0); rpc.ok() && status.state.http_port != 0) {
+      name =
+          HtmlLink("http://" + HostPort{rpc->host, status.state.http_port}.ToString() + "/", name);
+    }
+    rows.push_back({name, HtmlState(JournalStateText(journal)), GroupedText(journal.lag_edits)});
+  }
+  return HtmlHeading("JournalNodes") +
+         HtmlRecords({"JournalNode", "State", "Edits behind"}, rows, "None has been asked yet.");
 }
 
 Html ReplicaText(const ReplicaView& replica) {
-  Html text = replica.node.id.XferAddr() + " " + replica.node.network_location;
-  if (replica.corrupt) text += " " + Bad("corrupt");
-  if (replica.stale) text += " " + Bad("silent");
+  Html text = LinkToDatanode(replica.node.id) + " " + replica.node.network_location;
+  if (replica.corrupt) text += " " + HtmlState("corrupt");
+  if (replica.stale) text += " " + HtmlState("stale");
   if (replica.excess) text += " (too many, will be deleted)";
   return text;
 }
 
 Html BlocksOfFile(const NamenodeView& view, const FsckEntry& file) {
-  Html rows;
+  std::vector<HtmlCells> rows;
   for (const Block& block : file.blocks) {
     Html where;
     const StatusOr<BlockView> seen = view.blocks->View(block.id);
@@ -93,47 +132,47 @@ Html BlocksOfFile(const NamenodeView& view, const FsckEntry& file) {
         where += Markup(where.empty() ? "{}" : "<br>{}", {ReplicaText(replica)});
       }
     }
-    rows += HtmlRow({BlockName(block), Size(block.num_bytes), where.empty() ? Bad("none") : where});
+    rows.push_back({BlockName(block), HtmlBytes(block.num_bytes),
+                    where.empty() ? HtmlState("missing") : where});
   }
-  return Markup("<p>{}, replication {}{}</p>\n", {Size(file.status.length), file.status.replication,
-                                                  file.open ? ", being written" : ""}) +
-         HtmlTable({"Block", "Length", "Replicas"}, rows);
+  return Markup("<p>{}, replication {}{}</p>\n",
+                {HtmlBytes(file.status.length), file.status.replication,
+                 file.open ? ", being written" : ""}) +
+         HtmlRecords({"Block", "Length", "Replicas"}, rows, "The file has no blocks.");
 }
 
 // The blocks of ?path=FILE on their nodes.
 Html FileSection(const NamenodeView& view, const std::string& path) {
   const Html form = Markup(
-      "<h2>A file's blocks</h2><form>Path: <input name=path size=60 value=\"{}\"> "
-      "<input type=submit value=Show></form>\n",
+      "<h2 id=\"blocks\">A file's blocks</h2>\n<form action=\"/#blocks\"><input name=\"path\" "
+      "aria-label=\"Path\" placeholder=\"/path/of/a/file\" value=\"{}\"> "
+      "<button>Show</button></form>\n",
       {path});
   if (path.empty()) return form;
   FsckCursor cursor{.root = path};
   const auto entries = view.namesystem->NextFsckEntries(&cursor, 1);
-  if (!entries.ok()) return form + HtmlParagraph(Bad(entries.status().message()));
-  if (entries->empty()) return form + HtmlParagraph(Bad("File does not exist: " + path));
+  if (!entries.ok()) return form + HtmlAlert(entries.status().message());
+  if (entries->empty()) return form + HtmlAlert("File does not exist: " + path);
   if (entries->front().status.is_directory()) return form + HtmlParagraph("This is a directory.");
   return form + BlocksOfFile(view, entries->front());
 }
 
-HttpResponse StatusPage(const NamenodeView& view, const HttpRequest& request) {
-  const std::string path(request.Query("path"));
-  Html body;
-  if (!view.IsActive())
-    body = HtmlParagraph("This NameNode is a standby: it follows the active one.");
-  if (!view.IsAlone()) {
-    for (const Trouble& trouble : view.health->troubles().Told()) {
-      body += HtmlParagraph(Bad(trouble.ToString()));
-    }
-  }
-  body += SafeModeText(view) + Overview(view) + Datanodes(view) + FileSection(view, path);
-  body += Markup("<p><a href=/jmx>metrics</a> <a href=/prom>for Prometheus</a></p>\n");
-  return HttpResponse::Html(HtmlPage("NameNode " + view.rpc_address, body));
+HttpResponse StatusPage(const NamenodeView& view, const ClusterLinks& links,
+                        const HttpRequest& request) {
+  Html body = Markup("<p class=\"subtitle\">{} NameNode {}{}</p>\n",
+                     {HtmlState(view.State()), view.rpc_address,
+                      view.IsActive() ? "" : " follows the active one"});
+  body += Alerts(view) + Overview(view) + Datanodes(view) + Journalnodes(view) +
+          FileSection(view, std::string(request.Query("path"))) + Details(view) +
+          HtmlMetricsLinks();
+  return HttpResponse::Html(HtmlPage(links.Header(request, ClusterPart::kFiles), "Files", body));
 }
 
 }  // namespace
 
-void AddNamenodePages(HttpServer* server, const NamenodeView& view) {
-  server->Route("GET", "/", [view](HttpRequest& request) { return StatusPage(view, request); });
+void AddNamenodePages(HttpServer* server, const NamenodeView& view, const ClusterLinks& links) {
+  server->Route("GET", "/",
+                [view, links](HttpRequest& request) { return StatusPage(view, links, request); });
   // Load balancers ask this: 200 where writes may go.
   server->Route("GET", "/isActive", [view](HttpRequest&) {
     return view.IsActive() ? HttpResponse::Text(200, "I am Active!\n")

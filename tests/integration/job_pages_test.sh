@@ -3,24 +3,7 @@
 # ResourceManager's proxy, while it runs and from the history server.
 # TIMEOUT: 300 s
 . "$(dirname "$0")/../lib/cluster.sh"
-command -v chromium >/dev/null || skip_unless_required "no browser: apt-get install chromium"
-
-# Prints the document that the browser has built. It can reach nothing but this machine's loopback.
-browse() {
-  HOME=$scratch timeout $((90 * slowdown)) chromium --headless --no-sandbox --disable-gpu --disable-dev-shm-usage \
-    --disable-background-networking --no-proxy-server --host-resolver-rules='MAP * ~NOTFOUND, EXCLUDE 127.0.*' \
-    --user-data-dir="$scratch/browser" --dump-dom "$1" 2>>"$scratch/browser.log"
-}
-
-fetch() {
-  python3 -c 'import http.client, sys
-_, _, server, path = sys.argv[1].split("/", 3)
-connection = http.client.HTTPConnection(server, timeout=60)
-connection.request("GET", "/" + path)
-sys.stdout.buffer.write(connection.getresponse().read())' "$1"
-}
-
-says() { [[ $(fetch "$1") == *"$2"* ]]; }
+. "$(dirname "$0")/../lib/pages.sh"
 
 # A running job's page loads itself again, which may fall on the moment at which it is printed.
 browse_whole() { page=$(browse "$1") && [[ $page == *"<h2>Counters"* ]]; }

@@ -115,6 +115,7 @@ struct Attempt {
   // False: its master was lost with its node, or taken away. That is not the application's fault.
   bool counts_as_failure = true;
   std::optional<ContainerId> master;   // absent for an unmanaged one, or not granted yet
+  std::string master_http_address;     // of the NodeManager that keeps the master's logs
   std::optional<LaunchMaster> launch;  // until its NodeManager says that it runs
   std::map<ContainerId, LiveContainer> containers;
   std::set<NodeId> nodes_with_token;

@@ -191,6 +191,7 @@ void ResourceManager::GrantLocked(const Grant& grant) {
 
   if (grant.is_master) {
     attempt->master = grant.id;
+    attempt->master_http_address = live.node_http_address;
     attempt->state = Attempt::State::kAllocated;
     attempt->launch = MakeLaunchLocked(*application, *attempt, token);
     application->launch_ms = live.granted_ms;

@@ -237,6 +237,14 @@ StatusOr<std::vector<ContainerReport>> ResourceManager::Containers(
   return reports;
 }
 
+std::optional<ResourceManager::ContainerPlace> ResourceManager::MasterPlace(
+    const ApplicationAttemptId& id) const {
+  MutexLock lock(mu_);
+  const Attempt* attempt = applications_.FindAttempt(id);
+  if (attempt == nullptr || !attempt->master.has_value()) return std::nullopt;
+  return ContainerPlace{*attempt->master, attempt->master_http_address};
+}
+
 StatusOr<bool> ResourceManager::Kill(const User& user, const ApplicationId& id,
                                      const std::string& diagnostics, const std::string& from) {
   {

@@ -92,6 +92,12 @@ class ResourceManager {
   StatusOr<std::vector<AttemptReport>> Attempts(const ApplicationId& id) const EXCLUDES(mu_);
   StatusOr<std::vector<ContainerReport>> Containers(const ApplicationAttemptId& id) const
       EXCLUDES(mu_);
+  // Where an attempt's master runs or ran; nothing if it has had no container.
+  struct ContainerPlace {
+    ContainerId container;
+    std::string node_http_address;
+  };
+  std::optional<ContainerPlace> MasterPlace(const ApplicationAttemptId& id) const EXCLUDES(mu_);
   std::vector<NodeReport> Nodes() const EXCLUDES(mu_);
   ClusterMetrics Metrics() const EXCLUDES(mu_);
   StatusOr<QueueInfo> Queue(const std::string& name, bool with_applications) const EXCLUDES(mu_);

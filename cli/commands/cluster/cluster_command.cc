@@ -229,11 +229,11 @@ int RunStart(const ClusterArguments& arguments) {
               WorkerAddress(options->workers - 1).c_str(), options->racks,
               options->racks == 1 ? "" : "s");
   for (const DaemonStatus& daemon : status->daemons) {
-    if (daemon.spec.address != kMasterAddress) continue;
-    std::printf(
-        "  %-16s %-22s %s\n", daemon.spec.name.c_str(),
-        HostPort{daemon.spec.address, daemon.spec.ports[0].number}.ToString().c_str(),
-        daemon.left_out ? "not started: another program has its port" : Http(daemon.spec).c_str());
+    if (daemon.left_out) {
+      std::printf("  %s not started: another program has its port\n", daemon.spec.name.c_str());
+    } else if (daemon.spec.kind == "resourcemanager") {  // Its page leads to all the others.
+      std::printf("Files, workers and jobs: %s\n", Http(daemon.spec).c_str());
+    }
   }
   if (const int late = status->options.workers - status->options.sharing; late > 0) {
     std::printf(

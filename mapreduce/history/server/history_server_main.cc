@@ -1,17 +1,18 @@
 // tusk-historyserver [--config DIR] [-D key=value]...: serves the pages of finished jobs until
 // SIGTERM.
-#include <ctime>
+#include <string>
+#include <vector>
 
 #include "common/base/exit.h"
 #include "common/base/log.h"
-#include "common/base/quantity.h"
 #include "common/concurrent/timer.h"
 #include "common/config/engine_keys.h"
 #include "common/daemon/daemon.h"
+#include "common/http/cluster_links.h"
+#include "common/http/daemon_page.h"
 #include "common/http/http_server.h"
 #include "common/net/own_host.h"
 #include "mapreduce/history/job_page.h"
-#include "mapreduce/history/job_view.h"
 #include "mapreduce/history/server/job_history.h"
 
 namespace tusk::mapreduce {
@@ -20,19 +21,10 @@ namespace {
 constexpr Duration kScanEvery = std::chrono::minutes(3);
 constexpr size_t kJobsListed = 2000;
 
-std::string DateText(int64_t ms) {
-  const time_t seconds = ms / 1000;
-  tm parts{};
-  char text[64] = "";
-  if (::localtime_r(&seconds, &parts) != nullptr)
-    std::strftime(text, sizeof(text), "%F %T %Z", &parts);
-  return text;
-}
-
-HttpResponse ListPage(JobHistory& history) {
+HttpResponse ListPage(JobHistory& history, const PageHeader& header) {
   Html body;
   if (const Status scanned = history.Scan(); !scanned.ok()) {
-    body = Markup("<p class=\"bad\">Jobs may be missing: {}</p>\n", {scanned.message()});
+    body = HtmlAlert("Jobs may be missing: " + scanned.message());
   }
   std::vector<FinishedJob> jobs = history.Jobs();
   if (jobs.size() > kJobsListed) {
@@ -40,21 +32,32 @@ HttpResponse ListPage(JobHistory& history) {
         HtmlParagraph(Markup("These are the newest {} of {} jobs.", {kJobsListed, jobs.size()}));
     jobs.resize(kJobsListed);
   }
-  Html rows;
+  std::vector<JobRow> rows;
   for (const FinishedJob& job : jobs) {
-    rows += HtmlRow({HtmlLink("/jobhistory/job/" + job.application_id, job.application_id),
-                     job.name, job.user, StateHtml(job.state), DateText(job.finish_ms),
-                     SecondsText(SecondsBetween(job.start_ms, job.finish_ms))});
+    JobRow& row = rows.emplace_back();
+    row.name = job.name;
+    row.page_url = "/jobhistory/job/" + job.application_id;
+    row.id = HtmlLink(row.page_url, job.application_id);
+    row.state = ProgramStateName(job.state);
+    row.user = job.user;
+    row.start_ms = job.start_ms;
+    row.finish_ms = job.finish_ms;
+    row.note = job.diagnostics;
   }
-  body += HtmlTable({"Application", "Name", "User", "State", "Finished", "Time"}, rows);
-  return HttpResponse::Html(HtmlPage("Job history", body));
+  body += HtmlJobs(rows, "No job has ended yet.");
+  return HttpResponse::Html(HtmlPage(header, "History", body));
 }
 
-HttpResponse JobPage(const JobHistory& history, const std::string& id) {
-  const auto report = history.Find(id.starts_with("job_") ? "application" + id.substr(3) : id);
-  if (!report.ok()) return HttpResponse::Error(report.status());
+// Hadoop's tools write a job's id as "job_...", YARN as "application_...".
+StatusOr<ProgramReport> FindReport(const JobHistory& history, const std::string& id) {
+  return history.Find(id.starts_with("job_") ? "application" + id.substr(3) : id);
+}
+
+HttpResponse JobPage(const JobHistory& history, const PageHeader& header, const std::string& id) {
+  const auto report = FindReport(history, id);
+  if (!report.ok()) return ErrorPage(header, report.status());
   return HttpResponse::Html(
-      RenderJobPage(report->status, report->detail, report->status.finish_ms));
+      RenderJobPage(report->status, report->detail, report->status.finish_ms, header));
 }
 
 StatusOr<HostPort> ListenAddress(const Configuration& conf) {
@@ -77,11 +80,16 @@ Status Run(const Configuration& conf, const std::vector<std::string>& words) {
 
   ASSIGN_OR_RETURN(const HostPort address, ListenAddress(conf));
   HttpServer web({.bind = address, .threads = 4});
+  const auto header = [links = ClusterLinks::ForYarn(conf)](const HttpRequest& request) {
+    return links.Header(request, ClusterPart::kHistory);
+  };
   for (const char* path : {"/", "/jobhistory"}) {
-    web.Route("GET", path, [&](HttpRequest&) { return ListPage(history); });
+    web.Route("GET", path,
+              [&](HttpRequest& request) { return ListPage(history, header(request)); });
   }
-  web.Route("GET", "/jobhistory/job/{id}",
-            [&](HttpRequest& request) { return JobPage(history, request.parameters["id"]); });
+  web.Route("GET", "/jobhistory/job/{id}", [&](HttpRequest& request) {
+    return JobPage(history, header(request), request.parameters["id"]);
+  });
   RETURN_IF_ERROR(web.Start().WithContext(keys::kHistoryWebAddress.name));
   LOG_INFO("history server is up web={}", address.ToString());
 

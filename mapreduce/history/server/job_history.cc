@@ -11,6 +11,7 @@ namespace {
 
 constexpr int64_t kLargestReport = 4 << 20;
 constexpr size_t kLongestName = 200;
+constexpr size_t kLongestDiagnostics = 256;
 
 bool IsApplicationId(std::string_view name) {
   constexpr std::string_view kPrefix = "application_";
@@ -132,7 +133,8 @@ void JobHistory::Remember(const std::string& id, const ProgramStatus& status) {
                status.user.substr(0, kLongestName),
                status.state,
                status.start_ms,
-               status.finish_ms};
+               status.finish_ms,
+               status.diagnostics.substr(0, kLongestDiagnostics)};
 }
 
 }  // namespace tusk::mapreduce

@@ -34,6 +34,7 @@ struct FinishedJob {
   ProgramState state = ProgramState::kSucceeded;
   int64_t start_ms = 0;
   int64_t finish_ms = 0;
+  std::string diagnostics;  // Only their beginning.
 };
 
 class JobHistory {

@@ -1,14 +1,16 @@
 #include "namenode/journal/server/journalnode_server.h"
 
 #include <utility>
+#include <vector>
 
 #include "common/base/log.h"
+#include "common/base/quantity.h"
 #include "common/concurrent/thread_pool.h"
 #include "common/config/core_keys.h"
 #include "common/config/journal_keys.h"
 #include "common/config/key_suffix.h"
 #include "common/grpc/channel.h"
-#include "common/http/html.h"
+#include "common/http/daemon_page.h"
 #include "common/http/http_server.h"
 #include "common/io/directory_mode.h"
 #include "common/io/env.h"
@@ -57,6 +59,23 @@ StatusOr<std::string> SharedEdits(const Configuration& conf) {
   return found;
 }
 
+Html JournalTable(const JournalHost& host) {
+  Html alerts;
+  std::vector<HtmlCells> rows;
+  for (const JournalHost::Report& report : host.Reports()) {
+    const auto trouble = DiskTrouble("the journal in " + report.dir, report.state);
+    if (trouble.has_value()) alerts += HtmlAlert(trouble->ToString());
+    const char* state = report.state.admitted ? "healthy" : "joining";
+    if (trouble.has_value()) state = report.state.failure.empty() ? "full" : "failed";
+    const int64_t written_ms = report.stats.last_write_ms;
+    rows.push_back({report.name, HtmlState(state), GroupedText(report.state.last.txid.value()),
+                    written_ms == 0 ? Html() : HtmlUnbroken(DateText(written_ms)),
+                    report.state.epoch, report.dir});
+  }
+  return alerts + HtmlRecords({"Journal", "State", "Last edit", "Written", "Epoch", "Directory"},
+                              rows, "No NameNode has formatted a journal here.");
+}
+
 }  // namespace
 
 StatusOr<JournalnodeOptions> JournalnodeOptions::FromConfiguration(const Configuration& conf) {
@@ -82,6 +101,7 @@ StatusOr<JournalnodeOptions> JournalnodeOptions::FromConfiguration(const Configu
   if (!http_bind.ok()) return http_bind.status().WithContext(keys::kJournalNodeHttpAddress.name);
   options.http_bind = *std::move(http_bind);
   options.http_is_set = conf.IsSet(keys::kJournalNodeHttpAddress.name);
+  options.links = ClusterLinks::ForHdfs(conf);
   if (!options.http_is_set) options.http_bind.host = options.bind.host;
   ASSIGN_OR_RETURN(const std::string dir, conf.Get(keys::kJournalNodeEditsDir));
   const auto uri = ParseUri(dir);
@@ -124,15 +144,14 @@ class JournalnodeServer::Parts {
     }));
     ASSIGN_OR_RETURN(port_,
                      JournalPort::Start(options_.bind, host_.get(), secret, clock_, &calls_));
-    metrics_ = std::make_unique<JournalnodeMetrics>(JournalnodeMetrics::Dependencies{
-        .address =
-            HostPort{options_.bind.host.substr(0, options_.bind.host.find(',')), port()}.ToString(),
-        .dir = options_.edits_dir,
-        .host = host_.get(),
-        .env = env,
-        .clock = clock_,
-        .timer = &timer_,
-        .registry = &registry_});
+    metrics_ = std::make_unique<JournalnodeMetrics>(
+        JournalnodeMetrics::Dependencies{.address = RpcAddressText(),
+                                         .dir = options_.edits_dir,
+                                         .host = host_.get(),
+                                         .env = env,
+                                         .clock = clock_,
+                                         .timer = &timer_,
+                                         .registry = &registry_});
     RETURN_IF_ERROR(StartHttp());
     host_->set_http_port(http_port());
     return Status::Ok();
@@ -149,13 +168,17 @@ class JournalnodeServer::Parts {
   int http_port() const { return http_->port(); }
 
  private:
+  std::string RpcAddressText() const {
+    return HostPort{options_.bind.host.substr(0, options_.bind.host.find(',')), port()}.ToString();
+  }
+
   Status ServeHttpAt(const HostPort& bind) {
     auto http = std::make_unique<HttpServer>(HttpServerOptions{.bind = bind, .threads = 2});
     AddMetricsRoutes(http.get(), &registry_);
-    http->Route("GET", "/", [](HttpRequest&) {
-      return HttpResponse::Html(
-          HtmlPage("JournalNode",
-                   Markup("<p><a href=/jmx>metrics</a> <a href=/prom>for Prometheus</a></p>\n")));
+    http->Route("GET", "/", [this](HttpRequest& request) {
+      return HttpResponse::Html(HtmlPage(options_.links.Header(request, ClusterPart::kNone),
+                                         "JournalNode " + RpcAddressText(),
+                                         JournalTable(*host_) + HtmlMetricsLinks()));
     });
     RETURN_IF_ERROR(http->Start());
     http_ = std::move(http);

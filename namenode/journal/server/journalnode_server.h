@@ -13,6 +13,7 @@
 
 #include "common/base/status.h"
 #include "common/config/configuration.h"
+#include "common/http/cluster_links.h"
 #include "common/net/host_port.h"
 #include "namenode/journal/server/quorum_client.h"
 
@@ -22,6 +23,7 @@ struct JournalnodeOptions {
   HostPort bind;       // dfs.journalnode.rpc-address
   HostPort http_bind;  // dfs.journalnode.http-address
   bool http_is_set = false;
+  ClusterLinks links;
   std::string edits_dir;
   std::optional<QuorumAddress> quorum;  // dfs.namenode.shared.edits.dir, where it is set
   Duration lease{0};

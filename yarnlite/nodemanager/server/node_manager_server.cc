@@ -287,7 +287,7 @@ StatusOr<std::unique_ptr<NodeManagerServer>> NodeManagerServer::Start(
   parts.web =
       std::make_unique<HttpServer>(HttpServerOptions{.bind = options.web_address, .threads = 2});
   AddMetricsRoutes(parts.web.get(), &parts.registry);
-  AddNodePages(parts.web.get(), core);
+  AddNodePages(parts.web.get(), core, ClusterLinks::ForYarn(options.conf));
   RETURN_IF_ERROR(parts.web->Start());
   parts.file_server = std::make_unique<HttpServer>(
       HttpServerOptions{.bind = options.file_service_address, .threads = 8});

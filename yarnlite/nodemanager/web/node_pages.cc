@@ -5,44 +5,88 @@
 
 #include <algorithm>
 #include <string>
+#include <vector>
 
 #include "common/base/text.h"
-#include "common/http/html.h"
+#include "common/http/daemon_page.h"
 #include "yarnlite/nodemanager/logs.h"
 
 namespace tusk::yarnlite {
 namespace {
 
-HttpResponse StatePage(const NodeManager& core) {
+// A container chooses how many log files it has and how long they are, so its page shows only so
+// much of them.
+constexpr int64_t kShownLogBytes = 32 << 10;
+constexpr int kShownLogFiles = 8;
+
+HttpResponse StatePage(const NodeManager& core, const PageHeader& header) {
   const NodeHeartbeat state = core.Heartbeat();
-  Html body = Markup(
-      "<p>{}, {} MB measured in {} containers</p>\n",
-      {core.options().capability.ToString(), state.used_memory_mb, state.running_containers});
-  if (!state.health_report.empty()) {
-    body += Markup("<p class=bad><b>Unhealthy:</b> {}</p>\n", {state.health_report});
-  }
-  Html list;
+  const Resource& capability = core.options().capability;
+  const bool healthy = state.health_report.empty();
+  Html body = healthy ? Html() : HtmlAlert(state.health_report);
+  body += HtmlTiles(
+      {{"State", HtmlState(healthy ? "running" : "unhealthy")},
+       {"Containers", state.running_containers},
+       {"Memory measured", HtmlBytesOf(state.used_memory_mb << 20, capability.memory_mb << 20)},
+       {"Cores", capability.vcores}});
+  std::vector<HtmlCells> rows;
   for (const ContainerStatus& status : core.Registration().containers) {
     const std::string id = status.id.ToString();
-    list += Markup("<li>{}</li>\n", {HtmlLink("/node/containerlogs/" + id, id)});
+    const char* const phase = status.state == ContainerState::kRunning ? "running"
+                              : status.state == ContainerState::kNew   ? "new"
+                                                                       : "ended";
+    rows.push_back({HtmlLink("/node/containerlogs/" + id, id), HtmlState(phase),
+                    HtmlBytes(status.resource.memory_mb << 20), status.resource.vcores});
   }
-  body += Markup("<ul>\n{}</ul>\n", {list});
-  return HttpResponse::Html(HtmlPage("NodeManager " + core.options().id.ToString(), body));
+  body += HtmlHeading("Containers") +
+          HtmlRecords({"Container", "State", "Memory", "Cores"}, rows, "None is running.") +
+          HtmlMetricsLinks();
+  return HttpResponse::Html(HtmlPage(header, "NodeManager " + core.options().id.ToString(), body));
 }
 
-HttpResponse LogListPage(const NodeManager& core, const std::string& text) {
+// The last lines of a log, up to kShownLogBytes.
+Html EndOfLog(const NodeManager& core, const LogFile& file) {
+  const auto fd = OpenLog(core.options().log_dirs, file.container, file.name);
+  if (!fd.ok()) return HtmlAlert(fd.status().message());
+  const int64_t from = std::max<int64_t>(0, file.size_bytes - kShownLogBytes);
+  std::string text(static_cast<size_t>(file.size_bytes - from), '\0');
+  const ssize_t got = ::pread(*fd, text.data(), text.size(), from);
+  const Status read = got < 0 ? ErrnoError("read " + file.name, errno) : Status::Ok();
+  ::close(*fd);
+  if (!read.ok()) return HtmlAlert(read.message());
+  text.resize(static_cast<size_t>(got));
+  if (from > 0) {
+    const size_t first_end = text.find('\n');
+    text.replace(0, first_end < text.size() - 1 ? first_end + 1 : 0, "...\n");
+  }
+  return Markup("<pre class=\"log\">{}</pre>\n", {text});
+}
+
+HttpResponse LogListPage(const NodeManager& core, const PageHeader& header,
+                         const std::string& text) {
   const auto id = ContainerId::Parse(text);
-  if (!id.ok()) return HttpResponse::Error(id.status());
-  Html list;
-  for (const LogFile& file : ListLogs(core.options().log_dirs, id->attempt.application)) {
-    if (file.container != *id) continue;
+  if (!id.ok()) return ErrorPage(header, id.status());
+  std::vector<LogFile> files = ListLogs(core.options().log_dirs, id->attempt.application);
+  std::erase_if(files, [&](const LogFile& file) { return file.container != *id; });
+  if (files.empty()) {
+    return ErrorPage(header, NotFoundError("no logs of " + text +
+                                           " on this node: they are removed after "
+                                           "yarn.nodemanager.log.retain-seconds"));
+  }
+  // Most visitors are here for an error, so stderr comes first and empty files last.
+  std::ranges::stable_sort(files, {}, [](const LogFile& file) {
+    return std::pair(file.size_bytes == 0, file.name != "stderr");
+  });
+  Html body = Markup("<p class=\"subtitle\">{} on {}</p>\n",
+                     {text, HtmlLink("/", core.options().id.ToString())});
+  int shown = 0;
+  for (const LogFile& file : files) {
     const std::string url = "/node/containerlogs/" + text + "/" + PercentEncode(file.name);
-    list += Markup("<li>{} {} bytes</li>\n", {HtmlLink(url, file.name), file.size_bytes});
+    body += HtmlHeading(Markup("{} <small class=\"subtitle\">{}</small>",
+                               {HtmlLink(url, file.name), HtmlBytes(file.size_bytes)}));
+    if (file.size_bytes > 0 && ++shown <= kShownLogFiles) body += EndOfLog(core, file);
   }
-  if (list.empty()) {
-    return HttpResponse::Error(NotFoundError("no logs of " + text + " on this node"));
-  }
-  return HttpResponse::Html(HtmlPage("Logs of " + text, Markup("<ul>\n{}</ul>\n", {list})));
+  return HttpResponse::Html(HtmlPage(header, "Logs of a container", body));
 }
 
 // "/CONTAINER/FILE", as our own pages write it, or "/CONTAINER/USER", as Hadoop's do.
@@ -92,11 +136,15 @@ HttpResponse ApplicationLogs(const NodeManager& core, const std::string& text) {
 
 }  // namespace
 
-void AddNodePages(HttpServer* server, const NodeManager* core) {
-  server->Route("GET", "/", [core](HttpRequest&) { return StatePage(*core); });
-  server->Route("GET", "/node", [core](HttpRequest&) { return StatePage(*core); });
-  const auto list = [core](HttpRequest& request) {
-    return LogListPage(*core, request.parameters["container"]);
+void AddNodePages(HttpServer* server, const NodeManager* core, const ClusterLinks& links) {
+  for (const char* path : {"/", "/node"}) {
+    server->Route("GET", path, [core, links](HttpRequest& request) {
+      return StatePage(*core, links.Header(request, ClusterPart::kWorkers));
+    });
+  }
+  const auto list = [core, links](HttpRequest& request) {
+    return LogListPage(*core, links.Header(request, ClusterPart::kWorkers),
+                       request.parameters["container"]);
   };
   const auto text = [core](HttpRequest& request) { return LogText(*core, request); };
   // Hadoop has the same pages in two places, with the application's owner in their address.

@@ -1,13 +1,14 @@
 // The NodeManager over HTTP (port 8042): its state, and the logs of its containers.
 //
 //   /                                             state and running containers
-//   /node/containerlogs/{container}               the container's log files, as a page
+//   /node/containerlogs/{container}               the end of each of its log files, as a page
 //   /node/containerlogs/{container}/{file}        one of them as text; ?start=-4096: the last bytes
 //   /ws/v1/node/applications/{application}/logs   lines "container TAB file TAB bytes TAB millis"
 #pragma once
 
 #include <vector>
 
+#include "common/http/cluster_links.h"
 #include "common/http/http_server.h"
 #include "common/metrics/registry.h"
 #include "yarnlite/nodemanager/localizer.h"
@@ -16,7 +17,7 @@
 namespace tusk::yarnlite {
 
 // `core` outlives the server.
-void AddNodePages(HttpServer* server, const NodeManager* core);
+void AddNodePages(HttpServer* server, const NodeManager* core, const ClusterLinks& links);
 
 // The bean NodeManagerMetrics, with Hadoop's attribute names where it has them.
 MetricsBean AddNodeBean(MetricsRegistry* registry, const NodeManager* core,

@@ -97,6 +97,7 @@ StatusOr<ResourceManagerServerOptions> ResourceManagerServerOptions::FromConfigu
   RETURN_IF_ERROR(CheckDaemonSecurity(conf));
   ResourceManagerServerOptions options;
   RETURN_IF_ERROR(ReadAddresses(conf, &options));
+  options.links = ClusterLinks::ForYarn(conf);
   ASSIGN_OR_RETURN(options.cluster_secret_file, conf.Get(keys::kClusterSecretFile));
   ASSIGN_OR_RETURN(const std::string rack_table, conf.Get(keys::kTopologyTableFile));
   if (!rack_table.empty()) {
@@ -204,7 +205,7 @@ StatusOr<std::unique_ptr<ResourceManagerServer>> ResourceManagerServer::Start(
   parts.web =
       std::make_unique<HttpServer>(HttpServerOptions{.bind = options.web_address, .threads = 2});
   AddMetricsRoutes(parts.web.get(), &parts.registry);
-  AddClusterPages(parts.web.get(), core);
+  AddClusterPages(parts.web.get(), core, options.links);
   RETURN_IF_ERROR(parts.web->Start());
   parts.tick = parts.timer.Every(kTick, [core] { core->Tick(); });
   LOG_INFO("ResourceManager is up clients={} masters={} nodes={} web={} start={}",

@@ -9,6 +9,7 @@
 
 #include "common/base/status.h"
 #include "common/config/configuration.h"
+#include "common/http/cluster_links.h"
 #include "common/net/host_port.h"
 #include "common/net/topology.h"
 #include "common/rpc/proxy_users.h"
@@ -22,6 +23,7 @@ struct ResourceManagerServerOptions {
   HostPort scheduler_address;  // ApplicationMasterProtocol
   HostPort link_address;       // NodeManagers
   HostPort web_address;
+  ClusterLinks links;
   std::string cluster_secret_file;
   RackTable racks;
   std::string rack_script;  // net.topology.script.file.name; empty: none

@@ -8,6 +8,7 @@
 #include "common/http/html.h"
 #include "common/http/http_client.h"
 #include "common/net/own_host.h"
+#include "yarnlite/resourcemanager/web/page_text.h"
 #include "yarnlite/resourcemanager/web/tracking_url.h"
 
 namespace tusk::yarnlite {
@@ -38,11 +39,11 @@ std::string RestOf(const HttpRequest& request, const std::string& application) {
   return at == std::string::npos ? "" : request.target.substr(at + application.size());
 }
 
-HttpResponse Notice(int status, const ApplicationReport& report, const Html& text,
-                    int refresh_seconds = 0) {
+HttpResponse Notice(const PageHeader& header, int status, const ApplicationReport& report,
+                    const Html& text, int refresh_seconds) {
   const Html link = HtmlLink("/cluster/app/" + report.id.ToString(), "Its state and attempts");
-  HttpResponse response = HttpResponse::Html(
-      HtmlPage(report.id.ToString(), HtmlParagraph(text) + HtmlParagraph(link), refresh_seconds));
+  HttpResponse response = HttpResponse::Html(HtmlPage(
+      header, report.id.ToString(), HtmlParagraph(text) + HtmlParagraph(link), refresh_seconds));
   response.status = status;
   return response;
 }
@@ -56,14 +57,15 @@ HttpResponse ToAttempts(const ApplicationReport& report) {
   return HttpResponse::Redirect("/cluster/app/" + report.id.ToString(), 302);
 }
 
-HttpResponse NoAnswer(const ApplicationReport& report, const TrackingUrl& url, const Status& why) {
+HttpResponse NoAnswer(const PageHeader& header, const ApplicationReport& report,
+                      const TrackingUrl& url, const Status& why) {
   if (!IsFinal(report.state)) {
     const int status = why.code() == Code::kPermissionDenied ? 403 : 502;
-    return Notice(status, report,
+    return Notice(header, status, report,
                   "The page at " + url.ToString() + " cannot be shown: " + why.message(), 5);
   }
   if (why.code() == Code::kPermissionDenied) return HttpResponse::Redirect(url.ToString(), 302);
-  return Notice(502, report,
+  return Notice(header, 502, report,
                 Markup("This job has ended, and no history server answers at {}. Start one there "
                        "with <code>mapred historyserver</code>, and the job's page appears here.",
                        {url.server.ToString()}),
@@ -72,7 +74,8 @@ HttpResponse NoAnswer(const ApplicationReport& report, const TrackingUrl& url, c
 
 class ApplicationProxy {
  public:
-  explicit ApplicationProxy(const ResourceManager* core) : core_(core) {}
+  ApplicationProxy(const ResourceManager* core, ClusterLinks links)
+      : core_(core), links_(std::move(links)) {}
 
   HttpResponse Handle(HttpRequest& request) {
     const auto id = ApplicationId::Parse(request.parameters["id"]);
@@ -81,16 +84,27 @@ class ApplicationProxy {
     if (!found.ok()) return LeadToHistory(request, *id, found.status());
     const ApplicationReport& report = found->report;
     if (!IsFinal(report.state) && report.state != ApplicationState::kRunning) {
-      return Notice(200, report, "This application has not begun yet. " + report.diagnostics, 2);
+      return Notice(
+          Header(request), 200, report,
+          "This application has not begun yet. " + WithReadableResources(report.diagnostics), 2);
     }
     if (!HasOwnPage(report)) return ToAttempts(report);
     HttpResponse page = Lead(request, report);
+    if (page.status >= 400 && report.type == kTuskApplicationType &&
+        request.parameters["rest"] == "log") {
+      const std::string log = MasterLogUrl(*core_, report.current_attempt);
+      return log.empty() ? ToAttempts(report) : HttpResponse::Redirect(log, 302);
+    }
     // A driver that crashed, or never began, may have left the history server nothing.
     if (WasCutShort(report) && page.status >= 400) return ToAttempts(report);
     return page;
   }
 
  private:
+  PageHeader Header(const HttpRequest& request) const {
+    return links_.Header(request, ClusterPart::kJobs);
+  }
+
   // The history server may know a job from before this ResourceManager's start.
   HttpResponse LeadToHistory(const HttpRequest& request, const ApplicationId& id,
                              const Status& unknown) {
@@ -118,15 +132,17 @@ class ApplicationProxy {
       return HttpResponse::Text(400, "the proxy takes no path with /.. in it\n");
     }
     if (!Enter(url.server.ToString())) {
-      return Notice(503, report, url.server.ToString() + " has not answered earlier requests yet.",
-                    5);
+      return Notice(Header(request), 503, report,
+                    url.server.ToString() + " has not answered earlier requests yet.", 5);
     }
-    StatusOr<HttpResponse> answer = Relay(request, url, base, rest);
+    StatusOr<HttpResponse> answer = Relay(request, report, url, base, rest);
     Leave(url.server.ToString());
-    return answer.ok() ? *std::move(answer) : NoAnswer(report, url, answer.status());
+    return answer.ok() ? *std::move(answer)
+                       : NoAnswer(Header(request), report, url, answer.status());
   }
 
-  StatusOr<HttpResponse> Relay(const HttpRequest& request, TrackingUrl url, const std::string& base,
+  StatusOr<HttpResponse> Relay(const HttpRequest& request, const ApplicationReport& report,
+                               TrackingUrl url, const std::string& base,
                                const std::string& rest) const {
     // The name is looked up only once, so the address that was checked is the one that is used.
     ASSIGN_OR_RETURN(url.server.host, AllowedAddress(url.server));
@@ -134,6 +150,10 @@ class ApplicationProxy {
     HttpClientRequest ask{.server = url.server, .target = page.Target()};
     for (const char* name : kRequestHeaders) {
       if (request.headers.Has(name)) ask.headers.Add(name, std::string(request.headers.Get(name)));
+    }
+    // Tusk's pages need it for their header. Other masters might build their redirects from it.
+    if (report.type == kTuskApplicationType && request.headers.Has("Host")) {
+      ask.headers.Add("X-Forwarded-Host", std::string(request.headers.Get("Host")));
     }
     HttpClient client({.connect_timeout = 5s,
                        .timeout = 30s,
@@ -199,6 +219,7 @@ class ApplicationProxy {
   }
 
   const ResourceManager* const core_;
+  const ClusterLinks links_;
 
   Mutex mu_;
   std::map<std::string, int> open_requests_ GUARDED_BY(mu_);
@@ -215,8 +236,16 @@ bool HasOwnPage(const ApplicationReport& report) {
          (WasCutShort(report) && report.type == kTuskApplicationType);
 }
 
-void AddApplicationProxy(HttpServer* server, const ResourceManager* core) {
-  const auto proxy = std::make_shared<ApplicationProxy>(core);
+std::string FailureLogUrl(const ResourceManager& core, const ApplicationReport& report) {
+  if (report.type == kTuskApplicationType && HasOwnPage(report)) {
+    return "/proxy/" + report.id.ToString() + "/log";
+  }
+  return MasterLogUrl(core, report.current_attempt);
+}
+
+void AddApplicationProxy(HttpServer* server, const ResourceManager* core,
+                         const ClusterLinks& links) {
+  const auto proxy = std::make_shared<ApplicationProxy>(core, links);
   server->RouteRelay("GET", "/proxy/{id}/{rest*}",
                      [proxy](HttpRequest& request) { return proxy->Handle(request); });
   // AmIpFilter sends those here who came to a master directly.

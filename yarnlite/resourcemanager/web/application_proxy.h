@@ -12,14 +12,23 @@
 //          master that does not answer, 503 for one that has too many requests open.
 #pragma once
 
+#include <string>
+
+#include "common/http/cluster_links.h"
 #include "common/http/http_server.h"
 #include "yarnlite/resourcemanager/resource_manager.h"
 
 namespace tusk::yarnlite {
 
-void AddApplicationProxy(HttpServer* server, const ResourceManager* core);
+void AddApplicationProxy(HttpServer* server, const ResourceManager* core,
+                         const ClusterLinks& links);
 
 // Returns false where the proxy would only lead back to the ResourceManager's own page.
 bool HasOwnPage(const ApplicationReport& report);
+
+// The address of the log that tells why an application has failed, or "" if there is none. For a
+// job of Tusk's it is /proxy/APPLICATION/log, which asks the history server for the failed task's
+// log. Where that knows none, and for other applications, it is the master's log.
+std::string FailureLogUrl(const ResourceManager& core, const ApplicationReport& report);
 
 }  // namespace tusk::yarnlite

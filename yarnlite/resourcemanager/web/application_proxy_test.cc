@@ -6,6 +6,7 @@
 #include "common/http/http_client.h"
 #include "yarnlite/resourcemanager/testing/core_fixture.h"
 #include "yarnlite/resourcemanager/web/cluster_pages.h"
+#include "yarnlite/resourcemanager/web/page_text.h"
 #include "yarnlite/resourcemanager/web/tracking_url.h"
 
 namespace tusk::yarnlite {
@@ -29,7 +30,7 @@ class ApplicationProxyTest : public ResourceManagerTest {
       return HttpResponse::Text(200, request.target + std::string(request.headers.Get("Cookie")));
     });
     ASSERT_OK(master_.Start());
-    AddClusterPages(&web_, rm_.get());
+    AddClusterPages(&web_, rm_.get(), ClusterLinks());
     ASSERT_OK(web_.Start());
     ApplicationSubmission submission = Submission();
     submission.unmanaged = true;
@@ -95,6 +96,22 @@ TEST_F(ApplicationProxyTest, ARedirectThatOnlyAddsASlashIsNoCircle) {
   AddNode(1);
   ASSERT_OK(rm_->FinishMaster(AttemptOf(id_), FinalStatus::kSucceeded, "", master_url() + "/ui"));
   EXPECT_EQ(Ask(base_ + "/").body, "/ui/");
+}
+
+TEST_F(ApplicationProxyTest, AFinishedApplicationIsListedWithItsOutcome) {
+  ASSERT_OK(rm_->FinishMaster(AttemptOf(id_), FinalStatus::kFailed, "<memory:1, vCores:2>", ""));
+  for (const std::string& page : {std::string("/"), "/cluster/app/" + id_.ToString()}) {
+    EXPECT_THAT(Ask(page).body, HasSubstr("<b class=\"state bad\">FAILED</b>"));
+    EXPECT_THAT(Ask(page).body, HasSubstr("1.00 MB and 2 cores"));
+  }
+}
+
+TEST(PageTextTest, ResourcesInDiagnosticsBecomeReadableAndOtherTextStays) {
+  EXPECT_EQ(WithReadableResources("needs <memory:2048, vCores:1>, has <memory:0, vCores:0> free"),
+            "needs 2.00 GB and 1 core, has 0 B and 0 cores free");
+  for (const char* other : {"", "a > b", "<memory:", "<memory:>", "<memory:x, vCores:1> <b>"}) {
+    EXPECT_EQ(WithReadableResources(other), other);
+  }
 }
 
 TEST(TrackingUrlTest, PathsAreJoinedAndSoAreQueries) {

@@ -7,89 +7,12 @@
 #include <vector>
 
 #include "common/base/text.h"
-#include "common/http/html.h"
 #include "yarnlite/resourcemanager/web/application_proxy.h"
 #include "yarnlite/resourcemanager/web/json_object.h"
+#include "yarnlite/resourcemanager/web/overview_pages.h"
 
 namespace tusk::yarnlite {
 namespace {
-
-std::string Percent(float progress) {
-  return std::to_string(static_cast<int>(progress * 100)) + "%";
-}
-
-// ---- pages
-
-// Cuts a long text between two words. The application's own page has all of it.
-std::string Shortened(const std::string& text) {
-  constexpr size_t kLongest = 120;
-  return text.size() <= kLongest ? text : text.substr(0, text.rfind(' ', kLongest) + 1) + "...";
-}
-
-Html ApplicationsTable(const std::vector<ApplicationReport>& reports) {
-  Html rows;
-  for (auto it = reports.rbegin(); it != reports.rend(); ++it) {
-    const std::string id = it->id.ToString();
-    const Html name = HasOwnPage(*it) ? HtmlLink("/proxy/" + id + "/", it->name) : Html(it->name);
-    rows += HtmlRow({HtmlLink("/cluster/app/" + id, id), name, it->type, it->user,
-                     ApplicationStateName(it->state), FinalStatusName(it->final_status),
-                     Percent(it->progress), it->used_containers,
-                     reports.size() == 1 ? it->diagnostics : Shortened(it->diagnostics)});
-  }
-  return HtmlTable({"Application", "Name", "Type", "User", "State", "Final state", "Progress",
-                    "Containers", "Diagnostics"},
-                   rows);
-}
-
-Html NodesTable(const std::vector<NodeReport>& nodes) {
-  Html rows;
-  for (const NodeReport& node : nodes) {
-    rows += HtmlRow({HtmlLink("http://" + node.http_address + "/", node.id.ToString()), node.rack,
-                     NodeStateName(node.state), node.containers, node.used.ToString(),
-                     node.capability.ToString(), node.health_report});
-  }
-  return HtmlTable({"Node", "Rack", "State", "Containers", "Used", "Capacity", "Health"}, rows);
-}
-
-HttpResponse ClusterPage(const ResourceManager& core) {
-  const auto [used, total] = core.UsedAndTotal();
-  Html body = HtmlParagraph(used.ToString() + " of " + total.ToString() + " in use");
-  body += HtmlHeading("Applications") + ApplicationsTable(core.Applications());
-  if (const std::string& history = core.options().history_address; !history.empty()) {
-    body += HtmlParagraph(
-        HtmlLink("http://" + history + "/", "Earlier jobs, if the history server runs"));
-  }
-  body += HtmlHeading("Nodes") + NodesTable(core.Nodes());
-  return HttpResponse::Html(HtmlPage("ResourceManager", body));
-}
-
-HttpResponse ApplicationPage(const ResourceManager& core, const std::string& text) {
-  const auto id = ApplicationId::Parse(text);
-  if (!id.ok()) return HttpResponse::Error(id.status());
-  const auto report = core.Report({}, *id);
-  if (!report.ok()) return HttpResponse::Error(report.status());
-  const auto attempts = core.Attempts(*id);
-  if (!attempts.ok()) return HttpResponse::Error(attempts.status());
-  Html rows;
-  for (const AttemptReport& attempt : *attempts) {
-    Html containers;
-    if (const auto live = core.Containers(attempt.id); live.ok()) {
-      for (const ContainerReport& container : *live) {
-        const std::string name = container.id.ToString();
-        const std::string logs =
-            "http://" + container.node_http_address + "/node/containerlogs/" + name;
-        containers += Markup("{} on {}<br>", {HtmlLink(logs, name), container.node.ToString()});
-      }
-    }
-    rows += HtmlRow({attempt.id.ToString(), attempt.master_container.ToString(), attempt.host,
-                     attempt.diagnostics, containers});
-  }
-  return HttpResponse::Html(HtmlPage(
-      text, ApplicationsTable({report->report}) + HtmlHeading("Attempts") +
-                HtmlTable({"Attempt", "Master", "Host", "Diagnostics", "Containers now"}, rows)));
-}
-
-// ---- /ws/v1/cluster
 
 std::string ApplicationJson(const ApplicationReport& report) {
   JsonObject json;
@@ -228,14 +151,9 @@ std::string NodesJson(const ResourceManager& core, const HttpRequest& request) {
 
 }  // namespace
 
-void AddClusterPages(HttpServer* server, const ResourceManager* core) {
-  const auto page = [core](HttpRequest&) { return ClusterPage(*core); };
-  server->Route("GET", "/", page);
-  server->Route("GET", "/cluster", page);
-  server->Route("GET", "/cluster/app/{id}", [core](HttpRequest& request) {
-    return ApplicationPage(*core, request.parameters["id"]);
-  });
-  AddApplicationProxy(server, core);
+void AddClusterPages(HttpServer* server, const ResourceManager* core, const ClusterLinks& links) {
+  AddOverviewPages(server, core, links);
+  AddApplicationProxy(server, core, links);
   const auto json = [&](const char* path, auto make) {
     server->Route("GET", path, [core, make](HttpRequest& request) {
       return HttpResponse::Json(make(*core, request));

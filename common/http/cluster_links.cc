@@ -1,0 +1,145 @@
+#include "common/http/cluster_links.h"
+
+#include <algorithm>
+#include <initializer_list>
+
+#include "common/config/configuration.h"
+#include "common/config/core_keys.h"
+#include "common/config/engine_keys.h"
+#include "common/config/namenode_keys.h"
+#include "common/config/yarn_keys.h"
+#include "common/http/http_message.h"
+#include "common/net/own_host.h"
+
+namespace tusk {
+namespace {
+
+constexpr int kNamenodeWebPort = 9870;
+
+// The key's value or its default; "" if it has neither or cannot be expanded.
+std::string ValueOf(const Configuration& conf, std::string_view name) {
+  const auto value = conf.GetRaw(name);
+  return value.ok() ? value->value_or("") : "";
+}
+
+// The value of NAME.NAMESERVICE.ID, else of NAME.NAMESERVICE, else of NAME.
+std::string NamenodeValue(const Configuration& conf, std::string_view name,
+                          const std::string& nameservice, const std::string& id) {
+  const std::string of_nameservice = std::string(name) + "." + nameservice;
+  if (conf.IsSet(of_nameservice + "." + id)) return ValueOf(conf, of_nameservice + "." + id);
+  return ValueOf(conf, conf.IsSet(of_nameservice) ? of_nameservice : name);
+}
+
+// Parses the address of a web server. If it listens on any address, its host is the first real one
+// among `others`, the daemon's other addresses.
+std::optional<HostPort> WebAddress(const std::string& text, int default_port,
+                                   std::initializer_list<std::string> others) {
+  auto web = ParseHostPort(text, default_port);
+  if (text.empty() || !web.ok() || web->port == 0) return std::nullopt;
+  for (const std::string& other : others) {
+    const auto address = ParseHostPort(other, 0);
+    if (address.ok() && IsAnyHost(web->host)) web->host = address->host;
+  }
+  return *web;
+}
+
+bool IsLoopbackHost(const std::string& host) {
+  const auto address = SocketAddress::Parse(host, 0);
+  return host == "localhost" || (address.ok() && IsLoopback(*address));
+}
+
+// The host in the visitor's address bar. The ResourceManager's proxy passes it on in a header.
+std::string VisitedHost(const HttpRequest& request) {
+  for (const char* name : {"X-Forwarded-Host", "Host"}) {
+    const auto address = ParseHostPort(request.headers.Get(name), 0);
+    if (address.ok() && !IsAnyHost(address->host)) return address->host;
+  }
+  return "localhost";
+}
+
+std::string PageUrl(HostPort web, const HttpRequest& request, std::string_view path) {
+  const std::string visited = VisitedHost(request);
+  if (IsAnyHost(web.host) || (IsLoopbackHost(web.host) && !IsLoopbackHost(visited))) {
+    web.host = visited;
+  }
+  return "http://" + web.ToString() + std::string(path);
+}
+
+}  // namespace
+
+ClusterLinks ClusterLinks::ForHdfs(const Configuration& conf, const std::string& own_namenode) {
+  const auto yarn_keys = {&keys::kResourceManagerHost, &keys::kResourceManagerAddress,
+                          &keys::kResourceManagerWebAddress, &keys::kResourceTrackerAddress,
+                          &keys::kResourceManagerLinkAddress};
+  ClusterLinks links = Read(conf, std::ranges::any_of(yarn_keys, [&](const StringKey* key) {
+                              return conf.IsSet(key->name);
+                            }));
+  links.own_namenode_ = own_namenode;
+  return links;
+}
+
+ClusterLinks ClusterLinks::ForYarn(const Configuration& conf) {
+  return Read(conf, /*has_yarn=*/true);
+}
+
+ClusterLinks ClusterLinks::Read(const Configuration& conf, bool has_yarn) {
+  ClusterLinks links;
+  // This is either the name of a nameservice or the address of the only NameNode.
+  const auto default_fs = ParseUri(ValueOf(conf, keys::kDefaultFs.name));
+  const std::string authority =
+      default_fs.ok() && default_fs->scheme == "hdfs" ? default_fs->authority : "";
+  const std::vector<std::string> nameservices = SplitList(ValueOf(conf, "dfs.nameservices"));
+  const std::string nameservice =
+      authority.empty() && !nameservices.empty() ? nameservices.front() : authority;
+  std::vector<std::string> ids = SplitList(ValueOf(conf, "dfs.ha.namenodes." + nameservice));
+  if (ids.empty()) ids.emplace_back();
+  for (const std::string& id : ids) {
+    std::string rpc = NamenodeValue(conf, keys::kNameNodeRpcAddress.name, nameservice, id);
+    if (rpc.empty() && id.empty()) rpc = authority;
+    const auto web =
+        WebAddress(NamenodeValue(conf, keys::kNameNodeHttpAddress.name, nameservice, id),
+                   kNamenodeWebPort, {rpc});
+    if (!web.has_value() || (rpc.empty() && IsAnyHost(web->host))) continue;
+    links.namenodes_.push_back({ids.size() > 1 ? id : "", *web});
+  }
+
+  const std::string manager_web = ValueOf(conf, keys::kResourceManagerWebAddress.name);
+  const std::string manager_rpc = ValueOf(conf, keys::kResourceManagerAddress.name);
+  const std::string manager_link = ValueOf(conf, keys::kResourceManagerLinkAddress.name);
+  if (has_yarn) links.resource_manager_ = WebAddress(manager_web, -1, {manager_rpc, manager_link});
+  if (has_yarn || conf.IsSet(keys::kHistoryWebAddress.name)) {
+    links.history_ = WebAddress(ValueOf(conf, keys::kHistoryWebAddress.name), -1,
+                                {manager_rpc, manager_web, manager_link});
+  }
+  return links;
+}
+
+PageHeader ClusterLinks::Header(const HttpRequest& request, ClusterPart current) const {
+  PageHeader header;
+  // Either NameNode of a pair may be down, so each has a link.
+  for (const Namenode& namenode : namenodes_) {
+    const bool own = namenode.id.empty() || namenode.id == own_namenode_;
+    header.links.push_back({namenode.id.empty() ? "Files" : "Files (" + namenode.id + ")",
+                            PageUrl(namenode.web, request, "/"),
+                            own && current == ClusterPart::kFiles});
+  }
+  const auto add = [&](const char* label, ClusterPart part, const std::string& url) {
+    if (!url.empty()) header.links.push_back({label, url, current == part});
+  };
+  if (resource_manager_.has_value()) {
+    add("Workers", ClusterPart::kWorkers, PageUrl(*resource_manager_, request, "/cluster/nodes"));
+    add("Jobs", ClusterPart::kJobs, PageUrl(*resource_manager_, request, "/"));
+  } else {
+    add("Workers", ClusterPart::kWorkers, DatanodesUrl(request));
+  }
+  if (history_.has_value()) add("History", ClusterPart::kHistory, PageUrl(*history_, request, "/"));
+  return header;
+}
+
+std::string ClusterLinks::DatanodesUrl(const HttpRequest& request) const {
+  if (namenodes_.empty()) return "";
+  const auto own = std::ranges::find(namenodes_, own_namenode_, &Namenode::id);
+  return PageUrl((own == namenodes_.end() ? namenodes_.front() : *own).web, request, "/#datanodes");
+}
+
+}  // namespace tusk

@@ -1,0 +1,55 @@
+// The parts that the daemons' pages have in common, so that the same thing looks the same on each.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/base/status.h"
+#include "common/http/html.h"
+#include "common/http/http_message.h"
+
+namespace tusk {
+
+// Text that is never broken across lines: an address, a date, a number with its unit.
+Html HtmlUnbroken(const Html& text);
+Html HtmlBytes(int64_t bytes);
+// "1.00 GB of 17.7 GB".
+Html HtmlBytesOf(int64_t used_bytes, int64_t total_bytes);
+// A count that is zero when all is well. Any other value stands out.
+Html HtmlTroubleCount(int64_t count);
+// A box for something that the operator must see.
+Html HtmlAlert(const Html& text);
+
+// The few figures at the top of a page, as pairs of label and value.
+Html HtmlTiles(const std::vector<std::pair<const char*, Html>>& figures);
+
+// A table with one row for each job, worker or disk. On a narrow screen each row becomes a block
+// of labelled lines, so nothing has to be scrolled sideways. Each row has a cell for each column.
+// A column that is empty in all rows is left out, and without rows the result is `if_empty`.
+using HtmlCells = std::vector<Html>;
+Html HtmlRecords(const std::vector<const char*>& columns, const std::vector<HtmlCells>& rows,
+                 const Html& if_empty);
+
+// A job's row in the ResourceManager's list and in the history server's.
+struct JobRow {
+  std::string name;
+  std::string page_url;  // Empty if the job has no page.
+  Html id;
+  std::string state;
+  std::string log_url;  // The log that tells why the job failed; empty if there is none.
+  std::string user;
+  int64_t start_ms = 0;   // Since 1970.
+  int64_t finish_ms = 0;  // For a job that still runs, this is the present time.
+  std::string note;       // A long one is shortened.
+};
+Html HtmlJobs(const std::vector<JobRow>& jobs, const Html& if_empty);
+
+// The links to /jmx and /prom at the foot of a daemon's page.
+Html HtmlMetricsLinks();
+
+// A page that shows the error's message, with the HTTP status that fits its code.
+HttpResponse ErrorPage(const PageHeader& header, const Status& error);
+
+}  // namespace tusk

@@ -1,0 +1,114 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <initializer_list>
+#include <string>
+#include <vector>
+
+#include "common/base/installation.h"
+#include "common/config/configuration.h"
+#include "common/http/cluster_links.h"
+#include "common/http/daemon_page.h"
+
+namespace tusk {
+namespace {
+
+using testing::Contains;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::Not;
+
+Configuration With(std::initializer_list<const char*> assignments) {
+  Configuration conf;
+  for (const char* assignment : assignments) EXPECT_TRUE(conf.AddOverride(assignment).ok());
+  return conf;
+}
+
+HttpRequest VisitAt(const std::string& host) {
+  HttpRequest request;
+  request.headers.Add("Host", host);
+  return request;
+}
+
+// Each link as "label url", with a star before the current one.
+std::vector<std::string> Shown(const ClusterLinks& links, const HttpRequest& request,
+                               ClusterPart current = ClusterPart::kNone) {
+  std::vector<std::string> shown;
+  for (const PageHeader::Link& link : links.Header(request, current).links) {
+    shown.push_back((link.current ? "*" : "") + link.label + " " + link.url);
+  }
+  return shown;
+}
+
+TEST(ClusterLinksTest, AWorkerLeadsToMastersOnOtherHosts) {
+  const auto conf = With({"fs.defaultFS=hdfs://nn:8020", "yarn.resourcemanager.hostname=rm"});
+  EXPECT_THAT(Shown(ClusterLinks::ForHdfs(conf), VisitAt("worker:9864"), ClusterPart::kWorkers),
+              ElementsAre("Files http://nn:9870/", "*Workers http://rm:8088/cluster/nodes",
+                          "Jobs http://rm:8088/", "History http://rm:19888/"));
+}
+
+TEST(ClusterLinksTest, AServerOnAnyAddressIsOnTheHostOfItsRpcAddress) {
+  const auto conf =
+      With({"fs.defaultFS=hdfs://nn", "dfs.namenode.http-address=0.0.0.0:1",
+            "yarn.resourcemanager.address=rm:8032", "yarn.resourcemanager.webapp.address=0.0.0.0:2",
+            "mapreduce.jobhistory.webapp.address=0.0.0.0:3"});
+  EXPECT_THAT(Shown(ClusterLinks::ForYarn(conf), VisitAt("worker:8042")),
+              ElementsAre("Files http://nn:1/", "Workers http://rm:2/cluster/nodes",
+                          "Jobs http://rm:2/", "History http://rm:3/"));
+}
+
+TEST(ClusterLinksTest, ThisMachineHasTheNameByWhichTheVisitorCame) {
+  const auto links = ClusterLinks::ForYarn(With({"fs.defaultFS=hdfs://localhost:9000"}));
+  EXPECT_THAT(Shown(links, VisitAt("lab:8088")),
+              ElementsAre("Files http://lab:9870/", "Workers http://lab:8088/cluster/nodes",
+                          "Jobs http://lab:8088/", "History http://lab:19888/"));
+  // Workers of one machine have loopback addresses on which no master listens.
+  HttpRequest request = VisitAt("127.0.10.1:8042");
+  EXPECT_THAT(Shown(links, request), Contains("Files http://localhost:9870/"));
+  request.headers.Add("X-Forwarded-Host", "lab:8088");
+  EXPECT_THAT(Shown(links, request), Contains("Jobs http://lab:8088/"));
+  EXPECT_THAT(Shown(links, HttpRequest()), Contains("Jobs http://localhost:8088/"));
+}
+
+TEST(ClusterLinksTest, EachNameNodeOfAPairHasALink) {
+  const auto conf =
+      With({"fs.defaultFS=hdfs://ns", "dfs.nameservices=ns", "dfs.ha.namenodes.ns=a,b",
+            "dfs.namenode.rpc-address.ns.a=one:8020", "dfs.namenode.rpc-address.ns.b=two:8020",
+            "dfs.namenode.http-address.ns.b=0.0.0.0:7"});
+  EXPECT_THAT(Shown(ClusterLinks::ForHdfs(conf, "b"), VisitAt("two:7"), ClusterPart::kFiles),
+              ElementsAre("Files (a) http://one:9870/", "*Files (b) http://two:7/",
+                          "Workers http://two:7/#datanodes"));
+}
+
+TEST(ClusterLinksTest, ADaemonThatIsNotConfiguredHasNoLink) {
+  const HttpRequest request = VisitAt("here:1");
+  EXPECT_THAT(Shown(ClusterLinks::ForHdfs(Configuration()), request), IsEmpty());
+  for (const char* history : {"mapreduce.jobhistory.webapp.address=",  //
+                              "mapreduce.jobhistory.webapp.address=rm:port"}) {
+    const auto links = ClusterLinks::ForYarn(With({"yarn.resourcemanager.hostname=rm", history}));
+    EXPECT_THAT(Shown(links, request),
+                ElementsAre("Workers http://rm:8088/cluster/nodes", "Jobs http://rm:8088/"));
+  }
+}
+
+TEST(DaemonPageTest, TheHeaderShowsTusksVersionAndKeepsAddressesText) {
+  const std::string page = HtmlPage({{{"Jobs", "http://\"><b>/"}}}, "title", "");
+  EXPECT_THAT(page, HasSubstr("<small>" + InstalledVersion() + "</small>"));
+  EXPECT_THAT(page, HasSubstr("href=\"http://&quot;&gt;&lt;b&gt;/\""));
+  EXPECT_THAT(HtmlPage(PageHeader(), "title", ""), Not(HasSubstr("<header>")));
+}
+
+TEST(DaemonPageTest, AFailedJobStandsOutBesideTheLinkToItsLog) {
+  JobRow job;
+  job.state = "FAILED";
+  job.log_url = "/log";
+  job.note = "x";
+  for (int i = 0; i < 100; ++i) job.note += "한";
+  const std::string table = HtmlJobs({job}, "").markup();
+  EXPECT_THAT(table, HasSubstr("<b class=\"state bad\">FAILED</b> <a href=\"/log\">"));
+  EXPECT_THAT(table, HasSubstr("한 ...</td>"));
+}
+
+}  // namespace
+}  // namespace tusk

@@ -1,0 +1,160 @@
+#include "yarnlite/resourcemanager/web/overview_pages.h"
+
+#include <ranges>
+#include <string>
+#include <vector>
+
+#include "common/base/clock.h"
+#include "common/base/quantity.h"
+#include "common/http/daemon_page.h"
+#include "yarnlite/resourcemanager/web/application_proxy.h"
+#include "yarnlite/resourcemanager/web/page_text.h"
+
+namespace tusk::yarnlite {
+namespace {
+
+// An application whose master has unregistered is FINISHED whatever its outcome. People want to
+// see the outcome.
+std::string_view ShownState(const ApplicationReport& report) {
+  const bool has_outcome =
+      report.state == ApplicationState::kFinished && report.final_status != FinalStatus::kUndefined;
+  return has_outcome ? FinalStatusName(report.final_status) : ApplicationStateName(report.state);
+}
+
+JobRow RowOfJob(const ResourceManager& core, const ApplicationReport& report) {
+  const std::string id = report.id.ToString();
+  JobRow row;
+  row.name = report.name;
+  if (HasOwnPage(report)) row.page_url = "/proxy/" + id + "/";
+  row.id = HtmlLink("/cluster/app/" + id, id);
+  row.state = ShownState(report);
+  if (row.state == "FAILED") row.log_url = FailureLogUrl(core, report);
+  row.user = report.user;
+  row.start_ms = report.start_time_ms;
+  row.finish_ms = IsFinal(report.state) ? report.finish_time_ms : Clock::Real()->WallMillis();
+  row.note = WithReadableResources(report.diagnostics);
+  if (report.state == ApplicationState::kRunning) {
+    row.note = PercentText(report.progress) + " done. " + row.note;
+  }
+  return row;
+}
+
+Html MemoryOf(const Resource& used, const Resource& total) {
+  return HtmlBytesOf(used.memory_mb << 20, total.memory_mb << 20);
+}
+
+Html CoresOf(const Resource& used, const Resource& total) {
+  return HtmlUnbroken(Markup("{} of {}", {used.vcores, total.vcores}));
+}
+
+Html ClusterTiles(const ResourceManager& core) {
+  const auto [used, total] = core.UsedAndTotal();
+  const ClusterMetrics nodes = core.Metrics();
+  Html workers = HtmlLink("/cluster/nodes", Markup("{} running", {nodes.active}));
+  if (nodes.lost > 0) workers += Markup(", {} {}", {nodes.lost, HtmlState("lost")});
+  if (nodes.unhealthy > 0) workers += Markup(", {} {}", {nodes.unhealthy, HtmlState("unhealthy")});
+  return HtmlTiles({{"Workers", workers},
+                    {"Memory in use", MemoryOf(used, total)},
+                    {"Cores in use", CoresOf(used, total)}});
+}
+
+HttpResponse JobsPage(const ResourceManager& core, const PageHeader& header) {
+  const std::vector<ApplicationReport> reports = core.Applications();
+  std::vector<JobRow> rows;
+  rows.reserve(reports.size());
+  for (const ApplicationReport& report : std::views::reverse(reports)) {
+    rows.push_back(RowOfJob(core, report));
+  }
+  const Html none = Markup(
+      "No job has been submitted since the ResourceManager started. Try <code>tusk job run "
+      "wordcount INPUT OUTPUT</code>.");
+  return HttpResponse::Html(
+      HtmlPage(header, "Jobs", ClusterTiles(core) + HtmlJobs(rows, none) + HtmlMetricsLinks()));
+}
+
+HttpResponse WorkersPage(const ResourceManager& core, const PageHeader& header,
+                         const std::string& datanodes_url) {
+  std::vector<HtmlCells> rows;
+  for (const NodeReport& node : core.Nodes()) {
+    rows.push_back({HtmlLink("http://" + node.http_address + "/", node.id.ToString()),
+                    HtmlState(NodeStateName(node.state)), node.rack, node.containers,
+                    MemoryOf(node.used, node.capability), CoresOf(node.used, node.capability),
+                    node.health_report});
+  }
+  Html body = ClusterTiles(core) +
+              HtmlRecords({"NodeManager", "State", "Rack", "Containers", "Memory", "Cores", "Note"},
+                          rows, "No NodeManager has registered.");
+  if (!datanodes_url.empty()) {
+    body += HtmlParagraph(Markup("NodeManagers run the tasks. The workers' {} store the blocks.",
+                                 {HtmlLink(datanodes_url, "DataNodes")}));
+  }
+  return HttpResponse::Html(HtmlPage(header, "Workers", body));
+}
+
+Html AttemptTables(const ResourceManager& core, const ApplicationReport& report,
+                   const std::vector<AttemptReport>& attempts) {
+  std::vector<HtmlCells> masters;
+  std::vector<HtmlCells> containers;
+  for (const AttemptReport& attempt : attempts) {
+    const std::string log = MasterLogUrl(core, attempt.id);
+    const bool is_shown_above = attempt.diagnostics == report.diagnostics;
+    masters.push_back({HtmlUnbroken(attempt.id.ToString()),
+                       HtmlUnbroken(DateText(attempt.start_time_ms)), HtmlUnbroken(attempt.host),
+                       log.empty() ? Html() : HtmlUnbroken(HtmlLink(log, "master's log")),
+                       is_shown_above ? "" : WithReadableResources(attempt.diagnostics)});
+    const auto live = core.Containers(attempt.id);
+    if (!live.ok()) continue;
+    for (const ContainerReport& container : *live) {
+      containers.push_back({HtmlLink(ContainerLogUrl(container.node_http_address, container.id),
+                                     container.id.ToString()),
+                            container.node.ToString(),
+                            HtmlBytes(container.resource.memory_mb << 20),
+                            container.resource.vcores});
+    }
+  }
+  return HtmlHeading("Attempts") +
+         HtmlRecords({"Attempt", "Started", "Host", "Log", "Note"}, masters, "None has begun.") +
+         HtmlHeading("Containers") +
+         HtmlRecords({"Container", "Worker", "Memory", "Cores"}, containers, "None is running.");
+}
+
+HttpResponse ApplicationPage(const ResourceManager& core, const PageHeader& header,
+                             const std::string& text) {
+  const auto id = ApplicationId::Parse(text);
+  if (!id.ok()) return ErrorPage(header, id.status());
+  const auto found = core.Report({}, *id);
+  if (!found.ok()) return ErrorPage(header, found.status());
+  const auto attempts = core.Attempts(*id);
+  if (!attempts.ok()) return ErrorPage(header, attempts.status());
+  const ApplicationReport& report = found->report;
+  JobRow row = RowOfJob(core, report);
+  Html body = Markup("<p class=\"subtitle\">An application of type {} in the queue {}</p>\n",
+                     {report.type, report.queue});
+  if (!report.diagnostics.empty()) {  // The list shortens them, so they get a box of their own.
+    body += Markup("<pre class=\"{}\">{}</pre>\n", {row.state == "FAILED" ? "alert" : "finding",
+                                                    WithReadableResources(report.diagnostics)});
+    row.note.clear();
+  }
+  body += HtmlJobs({row}, "") + AttemptTables(core, report, *attempts);
+  return HttpResponse::Html(HtmlPage(header, text, body));
+}
+
+}  // namespace
+
+void AddOverviewPages(HttpServer* server, const ResourceManager* core, const ClusterLinks& links) {
+  for (const char* path : {"/", "/cluster"}) {
+    server->Route("GET", path, [core, links](HttpRequest& request) {
+      return JobsPage(*core, links.Header(request, ClusterPart::kJobs));
+    });
+  }
+  server->Route("GET", "/cluster/nodes", [core, links](HttpRequest& request) {
+    return WorkersPage(*core, links.Header(request, ClusterPart::kWorkers),
+                       links.DatanodesUrl(request));
+  });
+  server->Route("GET", "/cluster/app/{id}", [core, links](HttpRequest& request) {
+    return ApplicationPage(*core, links.Header(request, ClusterPart::kJobs),
+                           request.parameters["id"]);
+  });
+}
+
+}  // namespace tusk::yarnlite

@@ -1,0 +1,20 @@
+// Texts and addresses that both the ResourceManager's own pages and its proxy show.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "yarnlite/resourcemanager/resource_manager.h"
+
+namespace tusk::yarnlite {
+
+// Diagnostics name resources as Hadoop's tools expect them. This rewrites each
+// "<memory:1024, vCores:1>" as "1.00 GB and 1 core".
+std::string WithReadableResources(std::string_view diagnostics);
+
+// The page on which the NodeManager at `node_http_address` shows a container's logs.
+std::string ContainerLogUrl(const std::string& node_http_address, const ContainerId& id);
+// The same for an attempt's master. Returns "" if the master has not run in a container.
+std::string MasterLogUrl(const ResourceManager& core, const ApplicationAttemptId& id);
+
+}  // namespace tusk::yarnlite
