@@ -50,7 +50,6 @@ Html Details(const NamenodeView& view) {
   const FsStats stats = view.blocks->Stats();
   const NamesystemCounts counts = view.namesystem->Counts();
   Html rows;
-  rows += HtmlRow({"Safe mode", view.blocks->InSafeMode() ? "on" : "off"});
   rows += HtmlRow({"Missing blocks", HtmlTroubleCount(stats.missing_blocks)});
   rows += HtmlRow({"Blocks with corrupt replicas", HtmlTroubleCount(stats.corrupt_blocks)});
   rows += HtmlRow({"Blocks with too few replicas", HtmlTroubleCount(stats.under_replicated)});
@@ -159,9 +158,10 @@ Html FileSection(const NamenodeView& view, const std::string& path) {
 
 HttpResponse StatusPage(const NamenodeView& view, const ClusterLinks& links,
                         const HttpRequest& request) {
-  Html body = Markup("<p class=\"subtitle\">{} NameNode {}{}</p>\n",
-                     {HtmlState(view.State()), view.rpc_address,
-                      view.IsActive() ? "" : " follows the active one"});
+  Html body = Markup(
+      "<p class=\"subtitle\">{} NameNode {}{}.{}</p>\n",
+      {HtmlState(view.State()), view.rpc_address, view.IsActive() ? "" : " follows the active one",
+       view.blocks->InSafeMode() ? "" : " Safe mode is off."});
   body += Alerts(view) + Overview(view) + Datanodes(view) + Journalnodes(view) +
           FileSection(view, std::string(request.Query("path"))) + Details(view) +
           HtmlMetricsLinks();
