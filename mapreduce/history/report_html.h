@@ -1,64 +1,45 @@
-// A report as one HTML page that needs nothing else: style and charts stand in it, so it can be
+// The parts of a report: one HTML page that holds its style and its charts, so that it can be
 // mailed, handed in, or opened years later.
 //
-// Sections hold sentences, tables and charts, in that order. Charts are SVG with the numbers
-// written beside them; colours tell parts and series apart and are explained below each chart.
+// The browser lays the charts out. Their text keeps its size on a narrow screen, and a long label
+// wraps. All texts are escaped, so they may hold anything.
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
+
+#include "common/http/html.h"
 
 namespace tusk::mapreduce {
 
 enum class ReportUnit { kSeconds, kBytes };
 
-struct ReportTable {
-  std::vector<std::string> header;
-  std::vector<std::vector<std::string>> rows;  // first column to the left, the others to the right
-};
-
-// One bar per row, put together from parts; parts of the same name have the same colour.
+// One bar per row, put together from parts, with their sum written beside it.
 struct BarChart {
   struct Part {
-    std::string name;
+    std::string name;  // It is shown in the legend, unless it is empty.
     double value = 0;
+    size_t colour = 0;  // for ChartColour
   };
   struct Bar {
     std::string label;
     std::vector<Part> parts;
   };
-  std::string title;
   ReportUnit unit = ReportUnit::kSeconds;
+  double full_width = 0;  // Gives several charts one scale. The longest bar counts if it is longer.
   std::vector<Bar> bars;
 };
 
-// Values over 1, 2, 3 ...; logarithmic where the largest is more than 20 times the smallest.
-struct LineChart {
-  struct Series {
-    std::string name;
-    std::vector<double> values;
-  };
-  std::string title;
-  std::string x_label;
-  ReportUnit unit = ReportUnit::kSeconds;
-  std::vector<Series> series;
-};
+Html BarChartHtml(const BarChart& chart);
 
-struct ReportSection {
-  std::string heading;
-  std::vector<std::string> paragraphs;
-  std::vector<ReportTable> tables;
-  std::vector<BarChart> bars;
-  std::vector<LineChart> lines;
-};
+// Returns one of six colours that colour-blind readers can tell apart too. The first is blue.
+const char* ChartColour(size_t index);
+// Returns a dot of that colour and its name, for a <p class="legend">.
+Html LegendEntry(const std::string& name, size_t colour);
 
-struct HtmlReport {
-  std::string title;
-  std::string subtitle;
-  std::vector<ReportSection> sections;
-};
-
-// The whole page. Texts are escaped; they may hold anything.
-std::string RenderHtml(const HtmlReport& report);
+// Returns the whole page. Besides the classes of every page, `body` may use "verdict" for a box
+// that stands out, and "cards" for sections that stand side by side where there is room.
+std::string ReportPage(std::string_view title, const Html& body);
 
 }  // namespace tusk::mapreduce

@@ -32,62 +32,54 @@ TEST(QuantityTest, HasThreeDigitsAndAUnit) {
   EXPECT_EQ(PercentText(0.066), "7 %");
 }
 
-TEST(SvgChartTest, BarsAreAsLongAsTheirValues) {
+TEST(BarChartTest, BarsAreAsLongAsTheirValues) {
   BarChart chart;
-  chart.title = "time";
-  chart.bars = {{"disk", {{"start", 1}, {"map", 3}}}, {"memory", {{"start", 1}, {"map", 1}}}};
-  const std::string svg = RenderSvg(chart);
-  // The longest bar (4 s) fills the 580 units between labels and values.
-  EXPECT_THAT(svg, HasSubstr("x=\"190.0\" y=\"8.0\" width=\"145.0\""));
-  EXPECT_THAT(svg, HasSubstr("x=\"335.0\" y=\"8.0\" width=\"435.0\""));
-  EXPECT_THAT(svg, HasSubstr("x=\"335.0\" y=\"38.0\" width=\"145.0\""));
-  EXPECT_THAT(svg, HasSubstr("<title>map: 3.00 s</title>"));
-  EXPECT_THAT(svg, HasSubstr(">4.00 s</text>"));
+  chart.bars = {{"disk", {{"start", 1, 0}, {"map", 3, 1}}}, {"memory", {{"start", 1, 0}}}};
+  const std::string html = BarChartHtml(chart).markup();
+  EXPECT_THAT(html, HasSubstr("width:75.0%;background:#d55e00\" title=\"map: 3.00 s\""));
+  EXPECT_THAT(html, HasSubstr("<span>memory</span><div><i style=\"width:25.0%"));
+  EXPECT_THAT(html, HasSubstr("<b>4.00 s</b>"));
+  EXPECT_EQ(html.find("</i>start</span>"), html.rfind("</i>start</span>"));
+  EXPECT_THAT(html, HasSubstr("</i>start</span>"));
+
+  chart.full_width = 10;
+  EXPECT_THAT(BarChartHtml(chart).markup(), HasSubstr("width:30.0%"));
 }
 
-TEST(SvgChartTest, AChartOfNothingHasNoBarsAndNoNaN) {
+TEST(BarChartTest, AChartOfNothingHasNoBarsAndNoNaN) {
   BarChart bars;
   bars.bars = {{"empty", {{"start", 0}}}};
-  EXPECT_THAT(RenderSvg(bars), Not(HasSubstr("nan")));
+  EXPECT_THAT(BarChartHtml(bars).markup(), Not(HasSubstr("<i")));
   LineChart lines;
   lines.series = {{"zero", {0, 0}}, {"none", {}}, {"one", {0}}};
-  EXPECT_THAT(RenderSvg(lines), Not(HasSubstr("nan")));
-  EXPECT_THAT(RenderSvg(LineChart()), Not(HasSubstr("nan")));
+  EXPECT_THAT(LineChartHtml(lines).markup(), Not(HasSubstr("nan")));
+  EXPECT_THAT(LineChartHtml(LineChart()).markup(), Not(HasSubstr("nan")));
 }
 
-TEST(SvgChartTest, LinesGoLogarithmicWhereTheValuesLieFarApart) {
+TEST(LineChartTest, BothAxesHaveRoundMarks) {
   LineChart chart;
-  chart.series = {{"a", {10, 0.01}}, {"b", {0.1, 0.1}}};
-  const std::string far = RenderSvg(chart);
-  // 0.01 s at the bottom, 10 s at the top, 0.1 s a third of the way up.
-  EXPECT_THAT(far, HasSubstr("points=\"190.0,14.0 770.0,260.0\""));
-  EXPECT_THAT(far, HasSubstr("points=\"190.0,178.0 770.0,178.0\""));
-  chart.series = {{"a", {2, 1}}};
-  EXPECT_THAT(RenderSvg(chart), HasSubstr("770.0,142.9"));  // 260 - 246 / 2.1
+  chart.series = {{"a", std::vector<double>(30, 0.1)}};
+  chart.series[0].seconds[0] = 0.73;
+  const std::string html = LineChartHtml(chart).markup();
+  for (const char* mark : {">0 s<", ">0.2 s<", ">0.6 s<", ">0.8 s<", ">1<", ">5<", ">30<"}) {
+    EXPECT_THAT(html, HasSubstr(mark));
+  }
+  EXPECT_THAT(html, Not(HasSubstr(">6<")));
+  // 0.73 s of 0.8 s, on a plot of 150 pixels.
+  EXPECT_THAT(html, HasSubstr("cx=\"0.0%\" cy=\"13.1\""));
+  chart.reach = 1.9;
+  EXPECT_THAT(LineChartHtml(chart).markup(), HasSubstr(">2 s<"));
 }
 
 TEST(ReportHtmlTest, IsOnePageWithEverythingInItAndTextsEscaped) {
-  HtmlReport report;
-  report.title = "A & B";
-  report.subtitle = "<3 workers>";
-  ReportSection section;
-  section.heading = "word count";
-  section.paragraphs = {"disk \"was\" slower"};
-  section.tables = {{{"way", "wall"}, {{"disk", "2.00 s"}, {"memory", "1.00 s"}}}};
-  section.bars.push_back({"where", ReportUnit::kSeconds, {{"disk", {{"map", 2}}}}});
-  section.lines.push_back({"iterations", "iteration", ReportUnit::kSeconds, {{"disk", {2, 1}}}});
-  report.sections.push_back(section);
-  const std::string html = RenderHtml(report);
+  const BarChart bars{.bars = {{"<disk>", {{"\"map\"", 2}}}}};
+  const LineChart lines{.x_label = "iteration", .series = {{"<memory>", {2, 1}}}};
+  const std::string html = ReportPage("A & B", BarChartHtml(bars) + LineChartHtml(lines));
   EXPECT_TRUE(html.starts_with("<!DOCTYPE html>"));
   EXPECT_TRUE(html.ends_with("</html>\n"));
-  EXPECT_THAT(html, HasSubstr("<title>A &amp; B</title>"));
-  EXPECT_THAT(html, HasSubstr("&lt;3 workers&gt;"));
-  EXPECT_THAT(html, HasSubstr("<p>disk &quot;was&quot; slower</p>"));
-  EXPECT_THAT(html, HasSubstr("<tr><th>way</th><th>wall</th></tr>\n"
-                              "<tr><td>disk</td><td>2.00 s</td></tr>\n"
-                              "<tr><td>memory</td><td>1.00 s</td></tr>\n"));
-  EXPECT_THAT(html, HasSubstr("<svg viewBox"));
-  EXPECT_THAT(html, HasSubstr("<polyline"));
+  for (const char* escaped : {"A &amp; B", "&lt;disk&gt;", "&quot;map&quot;", "&lt;memory&gt;"}) {
+    EXPECT_THAT(html, HasSubstr(escaped));
+  }
   for (const char* external : {"http://", "https://", "<script", "src=", "@import", "url("}) {
     EXPECT_THAT(html, Not(HasSubstr(external)));
   }

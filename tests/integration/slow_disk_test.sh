@@ -30,6 +30,12 @@ for program in json.load(open(sys.argv[1]))["programs"]:
         assert way["disks"]["seeks"] > 0 and way["disks"]["seconds"] > 0, way
 END
 
+# Side by side, only the second half of the runs is slowed.
+both=$(tusk bench modes --compare-disks --disk=500m,1ms --program sort --size 1m --explain --report "$scratch/both.html")
+expect_equal "$(grep -c '^way .* memory peak$' <<<"$both") $(grep -c '^way .* on disks$' <<<"$both")" "1 1" "tables"
+expect_equal "$(grep -cE '^  (disk|memory) +#+ [0-9.]+ s +#+ [0-9.]+ s$' <<<"$both")" 2 "rows of two bars"
+expect_contains "$(cat "$scratch/both.html")" "On the slow disk:"
+
 expect_failure tusk cluster start --dir "$cluster" --disk hdd
 expect_contains "$failure" "stop it first"
 tusk cluster stop --dir "$cluster"
@@ -46,6 +52,8 @@ expect_equal "$(($(moved) - before))" 4000000 "read from afar and through a desc
 expect_contains "$(tusk bench modes --program wordcount --size 1m | sed -n 1p)" "Disks are slowed to 150 MB/s"
 expect_failure tusk bench modes --disk 10m,1ms
 expect_contains "$failure" "started with other disks"
+expect_failure tusk bench modes --compare-disks
+expect_contains "$failure" "start it anew with --disk real"
 
 cat >"$scratch/spill.py" <<'END'
 import tusk

@@ -1,5 +1,8 @@
 #include "cli/commands/bench/bench_command.h"
 
+#include <unistd.h>
+
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -7,11 +10,14 @@
 
 #include "cli/commands/bench/modes_bench.h"
 #include "cli/commands/bench/modes_options.h"
+#include "cli/commands/bench/modes_page.h"
 #include "cli/commands/bench/modes_report.h"
+#include "cli/commands/bench/modes_summary.h"
 #include "cli/commands/bench/program_runner.h"
 #include "cli/commands/bench/skew_bench.h"
+#include "cli/option_parser.h"
 #include "client/file_system.h"
-#include "mapreduce/history/report_html.h"
+#include "common/base/text.h"
 
 namespace tusk::cli {
 namespace {
@@ -24,59 +30,82 @@ Status WriteLocalFile(const std::string& path, const std::string& text) {
   return UnavailableError("writing " + path + ": " + std::strerror(errno));
 }
 
-StatusOr<ModesReport> CompareModes(const Invocation& invocation, const ModesOptions& options) {
+// On a terminal each line of progress replaces the one before, so that the summary has the screen
+// to itself. An empty text erases the last one.
+void ShowBenchProgress(const std::string& text) {
+  if (::isatty(STDERR_FILENO) != 0) {
+    std::fprintf(stderr, "\r\033[K%s", text.c_str());
+  } else if (!text.empty()) {
+    std::fprintf(stderr, "%s\n", text.c_str());
+  }
+}
+
+StatusOr<ModesReport> CompareModesOn(const ModesDisks& disks, const ModesOptions& options,
+                                     FileSystem* file_system, ProgramRunner* runner) {
+  const auto explain = [&options](const std::string& text) {
+    if (!options.explain) return;
+    ShowBenchProgress("");
+    std::printf("%s\n\n", text.c_str());
+    std::fflush(stdout);
+  };
+  ModesReport report;
+  report.cluster = runner->cluster().ToString();
+  report.runs = options.runs;
+  report.disk = disks.speed();
+  if (report.disk.has_value()) explain(SlowDiskLine(*report.disk));
+  ModesBench bench(&options, file_system, runner, &disks, &ShowBenchProgress);
+  RETURN_IF_ERROR(bench.WarmUp());
+  for (const BenchProgram program : options.programs) {
+    ASSIGN_OR_RETURN(ModesComparison comparison, bench.Compare(program));
+    explain(std::string(Trim(ComparisonText(comparison))));
+    report.programs.push_back(std::move(comparison));
+  }
+  explain(FootNote(report));
+  ShowBenchProgress("");
+  return report;
+}
+
+// Returns one report for each kind of disk.
+StatusOr<std::vector<ModesReport>> CompareModes(const Invocation& invocation,
+                                                const ModesOptions& options) {
   // Before an hour of running, not after it.
   if (!options.report.empty()) RETURN_IF_ERROR(WriteLocalFile(options.report, ""));
   ASSIGN_OR_RETURN(const auto file_system, FileSystem::Connect(invocation.conf));
   ASSIGN_OR_RETURN(const auto runner,
                    ProgramRunner::Create(invocation.conf, ProgramDir() + "/examples"));
-  ModesReport report;
-  report.cluster = runner->cluster().ToString();
-  report.runs = options.runs;
-  ASSIGN_OR_RETURN(const auto disks, ModesDisks::Open(invocation.conf, options.disk));
-  report.disk = disks->speed();
-  ModesBench bench(&options, file_system.get(), runner.get(), disks.get(),
-                   [](const std::string& text) { std::fprintf(stderr, "%s\n", text.c_str()); });
-  if (report.disk.has_value()) {
-    if (!options.json) std::printf("%s\n", SlowDiskLine(*report.disk).c_str());
-    std::fflush(stdout);
-    RETURN_IF_ERROR(bench.WarmUp());
+  std::vector<std::unique_ptr<ModesDisks>> kinds;
+  if (options.compare_disks) {
+    ASSIGN_OR_RETURN(kinds.emplace_back(), ModesDisks::Open(invocation.conf, "real"));
   }
-  for (const BenchProgram program : options.programs) {
-    ASSIGN_OR_RETURN(ModesComparison comparison, bench.Compare(program));
-    if (!options.json) {
-      std::printf("\n%s\n", ComparisonText(comparison).c_str());
-      std::fflush(stdout);
-    }
-    report.programs.push_back(std::move(comparison));
+  ASSIGN_OR_RETURN(kinds.emplace_back(), ModesDisks::Open(invocation.conf, options.disk));
+  std::vector<ModesReport> reports;
+  for (const auto& disks : kinds) {
+    ASSIGN_OR_RETURN(reports.emplace_back(),
+                     CompareModesOn(*disks, options, file_system.get(), runner.get()));
   }
-  return report;
+  return reports;
 }
 
 int RunModes(Invocation& invocation) {
   const auto options = ParseModesOptions(invocation.args);
-  if (!options.ok()) {
-    std::fprintf(stderr, "%s: %s\n%s", invocation.program.c_str(),
-                 options.status().message().c_str(), kModesUsage);
-    return kExitUsage;
-  }
+  if (!options.ok()) return UsageError(invocation.program, options.status().message());
   if (options->help) {
     std::fputs(kModesUsage, stdout);
     return kExitOk;
   }
-  const auto report = CompareModes(invocation, *options);
-  if (!report.ok()) return Fail(invocation.program, report.status());
-  if (options->json) {
-    std::fputs(ModesJson(*report).c_str(), stdout);
-  } else {
-    std::printf("%s\n", FootNote(*report).c_str());
+  const auto reports = CompareModes(invocation, *options);
+  if (!reports.ok()) {
+    ShowBenchProgress("");
+    return Fail(invocation.program, reports.status());
   }
+  std::fputs((options->json ? ModesJson(*reports) : SummaryText(*reports)).c_str(), stdout);
+  std::fflush(stdout);
   if (!options->report.empty()) {
-    const Status written = WriteLocalFile(options->report, RenderHtml(ModesHtml(*report)));
+    const Status written = WriteLocalFile(options->report, ModesPage(*reports));
     if (!written.ok()) return Fail(invocation.program, written);
     std::fprintf(stderr, "report: %s\n", options->report.c_str());
   }
-  return report->AllAgree() ? kExitOk : kExitError;
+  return std::ranges::all_of(*reports, &ModesReport::AllAgree) ? kExitOk : kExitError;
 }
 
 // `tusk bench` with anything else.

@@ -22,6 +22,7 @@ StatusOr<BenchInput> BenchInputs::Described(const std::string& path, const std::
   ASSIGN_OR_RETURN(const ContentSummary summary, file_system_->GetContentSummary(path));
   BenchInput input;
   input.path = path;
+  input.bytes = summary.length;
   input.description = BytesText(summary.length) + " of " + what + ", " + path;
   return input;
 }

@@ -20,7 +20,8 @@ namespace tusk::cli {
 struct BenchInput {
   std::string path;
   std::string description;  // "64.0 MB of text, /user/x/..."
-  int64_t records = 0;      // rows, where it has them
+  int64_t bytes = 0;
+  int64_t records = 0;  // rows, where it has them
 };
 
 class BenchInputs {

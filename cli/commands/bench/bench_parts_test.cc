@@ -35,6 +35,16 @@ TEST(ModesOptionsTest, HasDefaultsAndTakesEachOption) {
   EXPECT_TRUE(options.keep);
 }
 
+TEST(ModesOptionsTest, ComparesWithAHardDiskUnlessAnotherIsNamed) {
+  ASSERT_OK_AND_ASSIGN(const ModesOptions plain, ParseModesOptions({"--compare-disks"}));
+  EXPECT_EQ(plain.disk, "hdd");
+  ASSERT_OK_AND_ASSIGN(const ModesOptions named,
+                       ParseModesOptions({"--disk=40m,12ms", "--compare-disks"}));
+  EXPECT_EQ(named.disk, "40m,12ms");
+  EXPECT_FALSE(ParseModesOptions({"--disk=real", "--compare-disks"}).ok());
+  EXPECT_FALSE(ParseModesOptions({"--explain", "--json"}).ok());
+}
+
 TEST(ModesOptionsTest, RefusesWhatItDoesNotKnow) {
   const std::vector<std::vector<std::string>> bad = {
       {"--program", "grep"}, {"--size", "many"},     {"--size", "10"}, {"--iterations", "0"},

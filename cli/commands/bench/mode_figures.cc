@@ -1,8 +1,9 @@
 #include "cli/commands/bench/mode_figures.h"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
+
+#include "common/base/text.h"
 
 namespace tusk::cli {
 namespace {
@@ -69,6 +70,12 @@ double ModeFigures::LaterIteration() const {
   return *middle;
 }
 
+bool ModeFigures::CacheOverflowed() const {
+  // Of n passes over a cache, only the first should miss. A tenth more is let pass.
+  const auto passes = static_cast<int64_t>(iterations.size());
+  return passes > 1 && cache_misses * passes * 10 > (cache_hits + cache_misses) * 11;
+}
+
 double ModeFigures::PhaseSeconds(std::string_view name) const {
   for (const Phase& phase : phases) {
     if (phase.name == name) return phase.seconds;
@@ -77,20 +84,11 @@ double ModeFigures::PhaseSeconds(std::string_view name) const {
 }
 
 std::vector<double> IterationsIn(std::string_view output) {
-  constexpr std::string_view kMark = "tusk-iteration ";
   std::vector<double> seconds;
-  for (size_t at = 0; at < output.size();) {
-    const size_t end = std::min(output.find('\n', at), output.size());
-    std::string_view line = output.substr(at, end - at);
-    at = end + 1;
-    if (!line.starts_with(kMark)) continue;
-    line.remove_prefix(kMark.size());
-    const size_t blank = line.find(' ');
-    if (blank == std::string_view::npos) continue;
-    line.remove_prefix(blank + 1);
-    double value = 0;
-    const auto parsed = std::from_chars(line.data(), line.data() + line.size(), value);
-    if (parsed.ec == std::errc() && value >= 0) seconds.push_back(value);
+  for (const std::string_view line : Split(output, '\n')) {
+    const std::vector<std::string_view> words = Split(Trim(line), ' ');
+    if (words.size() < 3 || words[0] != "tusk-iteration") continue;
+    if (const auto value = ParseNumberWithin<double>(words[2], 0)) seconds.push_back(*value);
   }
   return seconds;
 }

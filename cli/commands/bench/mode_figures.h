@@ -11,6 +11,11 @@
 
 namespace tusk::cli {
 
+// Two times that differ by less than this factor are about the same.
+inline constexpr double kSameFactor = 1.1;
+// Single runs on a shared machine differ by up to this factor by chance.
+inline constexpr double kChanceFactor = 1.3;
+
 // Milliseconds since 1970, all taken on the submitter's side.
 struct RunTimes {
   int64_t submit_ms = 0;
@@ -36,7 +41,10 @@ struct ModeFigures {
 
   std::string program;  // "lr-rdd"
   std::string mode;     // "disk", "memory"
+  std::string label;    // of its bar in the summary: "RDD, memory"
   double wall_seconds = 0;
+  double shortest_seconds = 0;  // The range of the wall times of which this run is the median.
+  double longest_seconds = 0;
   std::vector<Phase> phases;       // one after the other; they add up to the wall time
   std::vector<double> iterations;  // seconds each; empty where the program has none
   int jobs = 0;                    // of the engine: actions of an RDD program
@@ -62,6 +70,9 @@ struct ModeFigures {
   double FirstIteration() const { return iterations.empty() ? 0 : iterations.front(); }
   // Median of those after the first; 0 when there is none.
   double LaterIteration() const;
+  double CpuSeconds() const { return static_cast<double>(cpu_ms) / 1000; }
+  // Whether iterations after the first had to compute cached partitions again.
+  bool CacheOverflowed() const;
   double PhaseSeconds(std::string_view name) const;
   double StartSeconds() const { return PhaseSeconds(kDriverStarts) + PhaseSeconds(kRunnersStart); }
 

@@ -7,9 +7,6 @@
 namespace tusk::cli {
 namespace {
 
-constexpr double kSame = 1.1;      // ratios below are "about the same"
-constexpr double kByChance = 1.3;  // one run each on a shared machine says nothing below
-
 std::string Percent(int64_t part, int64_t whole) {
   return PercentText(static_cast<double>(part) / static_cast<double>(whole));
 }
@@ -38,7 +35,7 @@ class Pair {
 
  private:
   void Say(std::string sentence) { sentences_.push_back(std::move(sentence)); }
-  bool differ() const { return ratio_ >= kSame; }
+  bool differ() const { return ratio_ >= kSameFactor; }
   std::string Against(double slow, double fast) const {
     return SecondsText(slow) + " against " + SecondsText(fast);
   }
@@ -50,7 +47,7 @@ class Pair {
         differ() ? times + ": " + TimesText(ratio_) + " as long." : times + ": about the same.";
     if (runs_ > 1) {
       sentence += " (Medians of " + std::to_string(runs_) + " runs each.)";
-    } else if (ratio_ < kByChance) {
+    } else if (ratio_ < kChanceFactor) {
       sentence += " With one run each, a difference as small as this may be chance: --runs.";
     }
     Say(sentence);
@@ -94,7 +91,7 @@ class Pair {
   void Input() {
     if (slow_.dfs_read <= 0 || fast_.dfs_read <= 0) return;
     const double times = static_cast<double>(slow_.dfs_read) / static_cast<double>(fast_.dfs_read);
-    if (times < kSame && times > 1 / kSame) {
+    if (times < kSameFactor && times > 1 / kSameFactor) {
       Say("Both read the same bytes from the DFS (" + BytesText(fast_.dfs_read) + ") and parsed " +
           CountText(fast_.input_records) + " records.");
       return;
@@ -130,13 +127,10 @@ class Pair {
     Say(sentence + ".");
   }
 
-  // With n passes over a cache only the first one should miss.
   void CacheTooSmall() {
     for (const ModeFigures* run : {&slow_, &fast_}) {
+      if (!run->CacheOverflowed()) continue;
       const int64_t looked = run->cache_hits + run->cache_misses;
-      const auto passes = static_cast<int64_t>(run->iterations.size());
-      if (passes < 2 || looked == 0) continue;
-      if (run->cache_misses * passes * 10 <= looked * 11) continue;
       Say("The cache of " + run->Way() +
           " did not hold everything: " + CountText(run->cache_misses) + " of " + CountText(looked) +
           " look-ups computed the partition again. More memory for runners: "
@@ -182,14 +176,14 @@ class Pair {
   }
 
   void Processor() {
-    const auto slow = static_cast<double>(slow_.cpu_ms) / 1000;
-    const auto fast = static_cast<double>(fast_.cpu_ms) / 1000;
+    const double slow = slow_.CpuSeconds();
+    const double fast = fast_.CpuSeconds();
     if (!differ() || slow <= 0 || fast <= 0) return;
     const std::string times = "Its tasks used " + SecondsText(slow) +
                               " of processor time against " + SecondsText(fast) + ": ";
-    if (slow / fast >= kSame && slow - fast > (slow_.wall_seconds - fast_.wall_seconds) / 2) {
+    if (slow / fast >= kSameFactor && slow - fast > (slow_.wall_seconds - fast_.wall_seconds) / 2) {
       Say(times + "the slower run did more work.");
-    } else if (slow / fast < kSame) {
+    } else if (slow / fast < kSameFactor) {
       Say(times + "the work was the same, the slower run waited more.");
     }
   }

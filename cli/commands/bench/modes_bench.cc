@@ -1,6 +1,7 @@
 #include "cli/commands/bench/modes_bench.h"
 
 #include <algorithm>
+#include <cstdio>
 
 #include "cli/commands/bench/mode_reasons.h"
 #include "common/base/clock.h"
@@ -18,7 +19,10 @@ int Splits(const ModesOptions& options, const ClusterSize& cluster) {
 // Of the runs of one way: the one whose wall time is the median.
 ModeFigures Median(std::vector<ModeFigures> runs) {
   std::ranges::sort(runs, {}, &ModeFigures::wall_seconds);
-  return runs[(runs.size() - 1) / 2];
+  ModeFigures median = runs[(runs.size() - 1) / 2];
+  median.shortest_seconds = runs.front().wall_seconds;
+  median.longest_seconds = runs.back().wall_seconds;
+  return median;
 }
 
 }  // namespace
@@ -38,7 +42,10 @@ ModesBench::ModesBench(const ModesOptions* options, FileSystem* file_system, Pro
 ModesBench::~ModesBench() {
   if (options_->keep) return;
   const auto removed = file_system_->Delete(directory_, /*recursive=*/true);
-  if (!removed.ok()) say_("the outputs stay in " + directory_ + ": " + removed.status().message());
+  if (!removed.ok()) {
+    std::fprintf(stderr, "the outputs stay in %s: %s\n", directory_.c_str(),
+                 removed.status().message().c_str());
+  }
 }
 
 StatusOr<ModesBench::Plan> ModesBench::PlanOf(BenchProgram program) {
@@ -47,12 +54,12 @@ StatusOr<ModesBench::Plan> ModesBench::PlanOf(BenchProgram program) {
     case BenchProgram::kWordCount: {
       plan.name = "word count";
       plan.ways = {{"wordcount", "disk"}, {"wordcount", "memory"}};
-      plan.compared = {{0, 1}};
+      plan.groups = {{"Word count", 0, 1}};
       // The combiner leaves so little to shuffle that even a slow disk costs it almost nothing.
       if (!options_->disk.empty()) {
         plan.ways.insert(plan.ways.end(),
                          {{"wordcount-uncombined", "disk"}, {"wordcount-uncombined", "memory"}});
-        plan.compared.push_back({2, 3});
+        plan.groups.push_back({"Word count without combiner", 2, 3});
       }
       plan.compare = &CompareFiles;
       ASSIGN_OR_RETURN(plan.input, options_->input.empty() ? inputs_.Text(options_->size_bytes)
@@ -62,7 +69,7 @@ StatusOr<ModesBench::Plan> ModesBench::PlanOf(BenchProgram program) {
     case BenchProgram::kSort: {
       plan.name = "sort";
       plan.ways = {{"terasort", "disk"}, {"terasort", "memory"}};
-      plan.compared = {{0, 1}};
+      plan.groups = {{"Sort", 0, 1}};
       plan.compare = &CompareFiles;
       plan.validate = true;
       ASSIGN_OR_RETURN(plan.input, inputs_.Records(options_->size_bytes));
@@ -70,8 +77,10 @@ StatusOr<ModesBench::Plan> ModesBench::PlanOf(BenchProgram program) {
     }
     case BenchProgram::kLogisticRegression: {
       plan.name = "logistic regression";
-      plan.ways = {{"lr-mapreduce", "disk"}, {"lr-rdd", "disk"}, {"lr-rdd", "memory"}};
-      plan.compared = {{0, 2}, {1, 2}};
+      plan.ways = {{"lr-mapreduce", "disk", "MapReduce, disk"},
+                   {"lr-rdd", "disk", "RDD, disk"},
+                   {"lr-rdd", "memory", "RDD, memory"}};
+      plan.groups = {{"Logistic regression", 0, 2}};
       plan.compare = &CompareNumbers;
       plan.more_args = {std::to_string(options_->iterations)};
       ASSIGN_OR_RETURN(plan.input, inputs_.Points(options_->size_bytes));
@@ -116,6 +125,8 @@ StatusOr<ModesComparison> ModesBench::RunPlan(const Plan& plan) {
   ModesComparison comparison;
   comparison.name = plan.name;
   comparison.input = plan.input.description;
+  comparison.input_bytes = plan.input.bytes;
+  comparison.groups = plan.groups;
   comparison.agree = true;
   std::string reference;
   std::vector<std::vector<ModeFigures>> figures(plan.ways.size());
@@ -131,6 +142,7 @@ StatusOr<ModesComparison> ModesBench::RunPlan(const Plan& plan) {
                              {"mapreduce.job.reduces", std::to_string(runner_->cluster().nodes)}});
       };
       ASSIGN_OR_RETURN(ModeFigures ran, disks_->Measure(job));
+      ran.label = way.label;
       say_(ran.Way() + ": " + SecondsText(ran.wall_seconds));
       figures[w].push_back(std::move(ran));
       if (reference.empty()) {
@@ -142,10 +154,12 @@ StatusOr<ModesComparison> ModesBench::RunPlan(const Plan& plan) {
   }
   if (plan.validate) RETURN_IF_ERROR(Validate(plan, reference, &comparison));
   for (auto& runs : figures) comparison.ways.push_back(Median(std::move(runs)));
-  for (const auto& [a, b] : plan.compared) {
-    const auto sentences = Reasons(comparison.ways[static_cast<size_t>(a)],
-                                   comparison.ways[static_cast<size_t>(b)], options_->runs);
-    comparison.reasons.insert(comparison.reasons.end(), sentences.begin(), sentences.end());
+  for (const WayGroup& group : plan.groups) {
+    for (size_t w = group.first; w < group.last; ++w) {
+      const auto sentences =
+          Reasons(comparison.ways[w], comparison.ways[group.last], options_->runs);
+      comparison.reasons.insert(comparison.reasons.end(), sentences.begin(), sentences.end());
+    }
   }
   return comparison;
 }

@@ -37,13 +37,14 @@ class ModesBench {
   struct Way {
     std::string program;
     std::string mode;
+    std::string label = mode;
   };
   struct Plan {
     std::string name;
     BenchInput input;
     std::vector<Way> ways;
-    std::vector<std::string> more_args;         // after input and output
-    std::vector<std::pair<int, int>> compared;  // ways whose difference is explained
+    std::vector<std::string> more_args;  // after input and output
+    std::vector<WayGroup> groups;
     StatusOr<Verdict> (*compare)(FileSystem&, const std::string&, const std::string&) = nullptr;
     bool validate = false;  // sorted records
   };

@@ -64,8 +64,9 @@ StatusOr<std::unique_ptr<ModesDisks>> ModesDisks::Open(const Configuration& conf
   if (disks->standing_.empty()) {
     if (disks->speed_.has_value()) RETURN_IF_ERROR(disks->TakeCharge());
   } else if (const DiskSpeed& has = disks->standing_.front()->speed(); disks->speed_ != has) {
-    return FailedPreconditionError("the cluster was started with other disks (" + has.ToString() +
-                                   "): leave --disk out, or start it anew with --disk real");
+    return FailedPreconditionError(
+        "the cluster was started with other disks (" + has.ToString() +
+        "): leave --disk and --compare-disks out, or start it anew with --disk real");
   }
   return disks;
 }

@@ -16,9 +16,11 @@ struct ModesOptions {
   int64_t size_bytes = int64_t{64} << 20;  // of each generated input
   int iterations = 10;                     // of logistic regression
   int runs = 1;
-  std::string input;   // word count's; empty: generated
-  std::string report;  // local path of the HTML page; empty: none
-  std::string disk;    // for DiskSpeed::Parse; empty: as the cluster has them
+  std::string input;           // word count's; empty: generated
+  std::string report;          // local path of the HTML page; empty: none
+  std::string disk;            // for DiskSpeed::Parse; empty: as the cluster has them
+  bool compare_disks = false;  // Everything runs on the real disk first, and then on `disk`.
+  bool explain = false;
   bool json = false;
   bool keep = false;  // the outputs stay in the DFS
   bool help = false;

@@ -46,7 +46,7 @@ nlohmann::json Json(const ModeFigures& way) {
           {"jobs", way.jobs},
           {"tasks", way.tasks},
           {"failed_tasks", way.failed_tasks},
-          {"cpu_seconds", static_cast<double>(way.cpu_ms) / 1000},
+          {"cpu_seconds", way.CpuSeconds()},
           {"input_records", way.input_records},
           {"dfs_bytes_read", way.dfs_read},
           {"dfs_bytes_written", way.dfs_written},
@@ -62,80 +62,7 @@ nlohmann::json Json(const ModeFigures& way) {
           {"runner_memory_peak_bytes", way.memory_peak}};
 }
 
-mapreduce::BarChart TimeChart(const ModesComparison& comparison) {
-  mapreduce::BarChart chart{"Where the time went", mapreduce::ReportUnit::kSeconds, {}};
-  for (const ModeFigures& way : comparison.ways) {
-    mapreduce::BarChart::Bar bar{way.Way(), {}};
-    for (const ModeFigures::Phase& phase : way.phases) {
-      bar.parts.push_back({phase.name, phase.seconds});
-    }
-    chart.bars.push_back(std::move(bar));
-  }
-  return chart;
-}
-
-mapreduce::BarChart BytesChart(const ModesComparison& comparison) {
-  mapreduce::BarChart chart{"Bytes moved", mapreduce::ReportUnit::kBytes, {}};
-  for (const ModeFigures& way : comparison.ways) {
-    chart.bars.push_back({way.Way(),
-                          {{"read from the DFS", static_cast<double>(way.dfs_read)},
-                           {"shuffle on local disks", static_cast<double>(way.spilled)},
-                           {"cache to local disks", static_cast<double>(way.cache_written)},
-                           {"cache from local disks", static_cast<double>(way.cache_read)},
-                           {"shuffled", static_cast<double>(way.shuffled)},
-                           {"written to the DFS", static_cast<double>(way.dfs_written)}}});
-  }
-  return chart;
-}
-
-mapreduce::LineChart IterationChart(const ModesComparison& comparison) {
-  mapreduce::LineChart chart{
-      "Time of each iteration", "iteration", mapreduce::ReportUnit::kSeconds, {}};
-  for (const ModeFigures& way : comparison.ways) {
-    chart.series.push_back({way.Way(), way.iterations});
-  }
-  return chart;
-}
-
-}  // namespace
-
-bool ModesReport::AllAgree() const {
-  return std::ranges::all_of(programs, &ModesComparison::agree);
-}
-
-mapreduce::ReportTable FiguresTable(const ModesComparison& comparison) {
-  mapreduce::ReportTable table;
-  table.header = {"way",     "wall",     "start-up", "first it.", "later it.",  "read",
-                  "spilled", "shuffled", "written",  "by fd",     "memory peak"};
-  const bool slow = !comparison.ways.empty() && comparison.ways.front().disks.count > 0;
-  if (slow) table.header.push_back("on disks");
-  for (const ModeFigures& way : comparison.ways) {
-    table.rows.push_back({way.Way(), SecondsText(way.wall_seconds), SecondsText(way.StartSeconds()),
-                          OrDash(!way.iterations.empty(), SecondsText(way.FirstIteration())),
-                          OrDash(way.iterations.size() > 1, SecondsText(way.LaterIteration())),
-                          BytesText(way.dfs_read), BytesText(way.spilled + way.cache_written),
-                          BytesText(way.shuffled), BytesText(way.dfs_written), Locality(way),
-                          OrDash(way.memory_peak > 0, BytesText(way.memory_peak))});
-    if (slow) table.rows.back().push_back(SecondsText(way.disks.seconds));
-  }
-  return table;
-}
-
-std::string ComparisonText(const ModesComparison& comparison) {
-  const mapreduce::ReportTable table = FiguresTable(comparison);
-  std::vector<bool> right(table.header.size(), true);
-  right[0] = false;
-  TextTable text(right);
-  text.AddRow(table.header);
-  for (const auto& row : table.rows) text.AddRow(row);
-  std::string out = comparison.name + ": " + comparison.input + "\n" + text.Render();
-  out +=
-      (comparison.agree ? "results agree: " : "RESULTS DISAGREE: ") + comparison.agreement + "\n";
-  for (const std::string& sentence : comparison.reasons) out += "- " + sentence + "\n";
-  return out;
-}
-
-std::string ModesJson(const ModesReport& report) {
+nlohmann::json Json(const ModesReport& report) {
   nlohmann::json programs = nlohmann::json::array();
   for (const ModesComparison& comparison : report.programs) {
     nlohmann::json ways = nlohmann::json::array();
@@ -147,61 +74,89 @@ std::string ModesJson(const ModesReport& report) {
                         {"reasons", comparison.reasons},
                         {"ways", ways}});
   }
-  const nlohmann::json all = {{"cluster", report.cluster},
-                              {"runs", report.runs},
-                              {"disk", Json(report.disk)},
-                              {"agree", report.AllAgree()},
-                              {"programs", programs}};
-  return all.dump(2) + "\n";
+  return {{"cluster", report.cluster},
+          {"runs", report.runs},
+          {"disk", Json(report.disk)},
+          {"agree", report.AllAgree()},
+          {"programs", programs}};
 }
 
-mapreduce::HtmlReport ModesHtml(const ModesReport& report) {
-  mapreduce::HtmlReport html;
-  html.title = "Disk mode against memory mode";
-  if (report.disk.has_value()) html.title += ", on disks slowed to " + report.disk->ToString();
-  html.subtitle = "tusk bench modes on " + report.cluster;
-  for (const ModesComparison& comparison : report.programs) {
-    mapreduce::ReportSection section;
-    section.heading = comparison.name;
-    section.paragraphs.push_back("Input: " + comparison.input + ".");
-    section.paragraphs.push_back(
-        (comparison.agree ? "The results agree: " : "The results DISAGREE: ") +
-        comparison.agreement + ".");
-    for (const std::string& sentence : comparison.reasons) section.paragraphs.push_back(sentence);
-    section.tables.push_back(FiguresTable(comparison));
-    section.bars = {TimeChart(comparison), BytesChart(comparison)};
-    const bool iterates = std::ranges::any_of(
-        comparison.ways, [](const ModeFigures& way) { return !way.iterations.empty(); });
-    if (iterates) section.lines.push_back(IterationChart(comparison));
-    html.sections.push_back(std::move(section));
+std::string FiguresTable(const ModesComparison& comparison) {
+  std::vector<std::string> header = {"way",       "wall",  "start-up",   "first it.",
+                                     "later it.", "read",  "spilled",    "shuffled",
+                                     "written",   "by fd", "memory peak"};
+  const bool slow = !comparison.ways.empty() && comparison.ways.front().disks.count > 0;
+  if (slow) header.emplace_back("on disks");
+  std::vector<bool> right(header.size(), true);
+  right[0] = false;
+  TextTable table(right);
+  table.AddRow(header);
+  for (const ModeFigures& way : comparison.ways) {
+    std::vector<std::string> row = {
+        way.Way(),
+        SecondsText(way.wall_seconds),
+        SecondsText(way.StartSeconds()),
+        OrDash(!way.iterations.empty(), SecondsText(way.FirstIteration())),
+        OrDash(way.iterations.size() > 1, SecondsText(way.LaterIteration())),
+        BytesText(way.dfs_read),
+        BytesText(way.spilled + way.cache_written),
+        BytesText(way.shuffled),
+        BytesText(way.dfs_written),
+        Locality(way),
+        OrDash(way.memory_peak > 0, BytesText(way.memory_peak))};
+    if (slow) row.push_back(SecondsText(way.disks.seconds));
+    table.AddRow(std::move(row));
   }
-  html.sections.push_back({"How to read this", {FootNote(report)}, {}, {}, {}});
-  return html;
+  return table.Render();
+}
+
+}  // namespace
+
+bool ModesReport::AllAgree() const {
+  return std::ranges::all_of(programs, &ModesComparison::agree);
+}
+
+std::string ComparisonText(const ModesComparison& comparison) {
+  std::string out = comparison.name + ": " + comparison.input + "\n" + FiguresTable(comparison);
+  out +=
+      (comparison.agree ? "results agree: " : "RESULTS DISAGREE: ") + comparison.agreement + "\n";
+  for (const std::string& sentence : comparison.reasons) out += "- " + sentence + "\n";
+  return out;
+}
+
+std::string ModesJson(const std::vector<ModesReport>& reports) {
+  nlohmann::json all = nlohmann::json::array();
+  for (const ModesReport& report : reports) all.push_back(Json(report));
+  return (all.size() == 1 ? all.front() : all).dump(2) + "\n";
 }
 
 std::string SlowDiskLine(const DiskSpeed& speed) {
   return "Disks are slowed to " + speed.ToString() + ": one simulated hard disk for each worker.";
 }
 
+std::string PageCacheNote(const ModesReport& report) {
+  if (report.disk.has_value()) {
+    return "No page cache hides the slow disks: every read and every replica is paid for, those "
+           "of the program's own files too.";
+  }
+  return "Inputs were written or read before, so they come from the machine's memory as far as "
+         "it reaches: on cold disks reading again would cost more (--disk hdd).";
+}
+
 std::string FootNote(const ModesReport& report) {
   const int runs = report.runs;
-  const char* const disks =
-      report.disk.has_value()
-          ? "No page cache hides the slow disks: every read and every replica is paid for, those "
-            "of the program's own files too. 'on disks' adds up all workers' disks, which work "
-            "side by side."
-          : "Inputs were written or read before, so they come from the machine's memory as far as "
-            "it reaches: on cold disks reading again would cost more (--disk hdd).";
   const std::string how_many = runs == 1
                                    ? "One run each"
                                    : "Each figure is of the median of " + std::to_string(runs) +
                                          " runs by wall time, the ways taken in turn";
   return how_many + "; wall time counts from the submission until the submitter knows the end. " +
-         disks +
-         " 'by fd': share of the tasks with input that "
-         "read all of it through a descriptor passed by the DataNode on their own worker. "
-         "'spilled' "
-         "includes cached partitions on local disks. 'memory peak' is of the largest runner.";
+         PageCacheNote(report) +
+         (report.disk.has_value()
+              ? " 'on disks' adds up all workers' disks, which work side by side."
+              : "") +
+         " 'by fd': share of the tasks with input that read all of it through a descriptor passed "
+         "by the DataNode on their own worker. 'spilled' includes cached partitions on local "
+         "disks. 'memory peak' is of the largest runner.";
 }
 
 }  // namespace tusk::cli

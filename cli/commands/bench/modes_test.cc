@@ -5,7 +5,11 @@
 
 #include "cli/commands/bench/mode_figures.h"
 #include "cli/commands/bench/mode_reasons.h"
+#include "cli/commands/bench/mode_verdict.h"
+#include "cli/commands/bench/modes_page.h"
 #include "cli/commands/bench/modes_report.h"
+#include "cli/commands/bench/modes_summary.h"
+#include "common/base/text.h"
 
 namespace tusk::cli {
 namespace {
@@ -83,6 +87,7 @@ ModeFigures Figures(const std::string& program, const std::string& mode, double 
   ModeFigures figures;
   figures.program = program;
   figures.mode = mode;
+  figures.label = mode;
   figures.phases = {{std::string(ModeFigures::kDriverStarts), start},
                     {std::string(ModeFigures::kMapStages), map},
                     {std::string(ModeFigures::kResultStages), result}};
@@ -182,6 +187,74 @@ TEST(ReasonsTest, IterationsNameReadingAgainAndTheCache) {
                        "objects in memory, 27 partitions."));
 }
 
+TEST(ModeVerdictTest, ACauseIsNamedOnlyIfItsTimeIsMostOfTheDifference) {
+  ModeFigures disk = Figures("sort", "disk", 0.1, 4, 1.9);
+  ModeFigures memory = Figures("sort", "memory", 0.1, 2, 0.9);
+  disk.spilled = 100 << 20;
+  const ModeVerdict unexplained = JudgeModes(disk, memory, 1);
+  EXPECT_EQ(unexplained.headline, "memory is 2.0 times as fast");
+  EXPECT_THAT(unexplained.reason, AllOf(StartsWith("No single cause"),
+                                        HasSubstr("'map stages': 4.00 s against 2.00 s")));
+  disk.cpu_ms = 2000;
+  EXPECT_THAT(JudgeModes(disk, memory, 1).reason, HasSubstr("compute for 2.00 s against 0.000 s"));
+  disk.disks = {2, 0, 0, 0, 0, 4};
+  memory.disks = {2, 0, 0, 0, 0, 1.5};
+  EXPECT_EQ(JudgeModes(disk, memory, 1).reason,
+            "Disk mode writes the shuffle (100 MB) to files and reads it back. The busiest disk "
+            "works 4.00 s against 1.50 s.");
+}
+
+TEST(ModeVerdictTest, ALoopWinsByNotReadingAgain) {
+  ModeFigures chain = Figures("lr-mapreduce", "disk", 0.2, 2.8, 0.2);
+  ModeFigures memory = Figures("lr-rdd", "memory", 0.2, 0, 1.2);
+  chain.iterations = {1, 1, 1};
+  chain.dfs_read *= 3;
+  memory.iterations = {1, 0.1, 0.1};
+  EXPECT_EQ(JudgeModes(chain, memory, 1).reason,
+            "MapReduce reads and parses the input in all 3 iterations; the RDD caches it. A later "
+            "iteration takes 1.00 s against 0.100 s.");
+  ModeFigures cached = Figures("lr-rdd", "disk", 0.2, 0, 2);
+  cached.iterations = {1, 0.5, 0.5};
+  cached.cache_read = 180 << 20;
+  EXPECT_EQ(JudgeModes(cached, memory, 1).winner, ModeVerdict::Winner::kMemory);
+  EXPECT_THAT(JudgeModes(cached, memory, 1).reason, HasSubstr("180 MB of its cache"));
+}
+
+TEST(ModeVerdictTest, ASmallDifferenceCountsOnlyIfRepeatedRunsBearItOut) {
+  ModeFigures disk = Figures("sort", "disk", 0, 5, 1);
+  ModeFigures memory = Figures("sort", "memory", 0, 4, 1);
+  disk.shortest_seconds = 5.5;
+  memory.longest_seconds = 5.2;
+  EXPECT_EQ(JudgeModes(disk, memory, 1).headline, "no clear winner, the gap may be chance");
+  EXPECT_EQ(JudgeModes(disk, memory, 5).winner, ModeVerdict::Winner::kMemory);
+  memory.longest_seconds = 5.6;
+  EXPECT_EQ(JudgeModes(disk, memory, 5).winner, ModeVerdict::Winner::kNeither);
+  // One run with a factor of 1.5 does not count either, if nothing explains it.
+  EXPECT_EQ(JudgeModes(disk, Figures("sort", "memory", 0, 3, 1), 1).winner,
+            ModeVerdict::Winner::kNeither);
+}
+
+TEST(ModeVerdictTest, ASlowStartIsNotBlamedOnTheMode) {
+  const ModeVerdict verdict =
+      JudgeModes(Figures("sort", "disk", 3, 1, 1), Figures("sort", "memory", 0.5, 1, 1), 1);
+  EXPECT_EQ(verdict.winner, ModeVerdict::Winner::kNeither);
+  EXPECT_THAT(verdict.reason, HasSubstr("starting the program, 3.00 s against 0.500 s"));
+}
+
+TEST(ModeVerdictTest, SaysWhyMemoryGainsNothingOrLoses) {
+  ModeFigures disk = Figures("sort", "disk", 0.1, 4, 1);
+  ModeFigures memory = Figures("sort", "memory", 0.1, 4.1, 1);
+  disk.spilled = 1 << 20;
+  EXPECT_EQ(JudgeModes(disk, memory, 1).headline, "memory gains nothing");
+  EXPECT_THAT(JudgeModes(disk, memory, 1).reason, HasSubstr("shuffle (1.00 MB) is small"));
+  disk.spilled = 100 << 20;
+  EXPECT_THAT(JudgeModes(disk, memory, 1).reason, HasSubstr("files that were just written"));
+  memory = Figures("sort", "memory", 0.2, 8, 2);
+  memory.spilled = 90 << 20;
+  EXPECT_EQ(JudgeModes(disk, memory, 1).headline, "memory loses: it takes 2.0 times as long");
+  EXPECT_THAT(JudgeModes(disk, memory, 1).reason, HasSubstr("did not fit into memory"));
+}
+
 ModesReport SmallReport() {
   ModesComparison comparison;
   comparison.name = "sort";
@@ -192,6 +265,8 @@ ModesReport SmallReport() {
   comparison.ways[1].input_tasks = 8;
   comparison.ways[1].descriptor_tasks = 6;
   comparison.ways[1].memory_peak = 5 << 20;
+  comparison.input_bytes = 100 << 20;
+  comparison.groups = {{"Sort", 0, 1}};
   comparison.agree = true;
   comparison.agreement = "2 files are equal byte for byte";
   comparison.reasons = {"Because."};
@@ -219,7 +294,9 @@ TEST(ModesReportTest, ADisagreementIsLoudAndInTheJsonToo) {
   report.programs[0].agreement = "part-r-00001 differs at byte 7";
   EXPECT_THAT(ComparisonText(report.programs[0]),
               HasSubstr("\nRESULTS DISAGREE: part-r-00001 differs at byte 7\n"));
-  const auto json = nlohmann::json::parse(ModesJson(report));
+  EXPECT_THAT(SummaryText({report}), HasSubstr("\nRESULTS DISAGREE for sort: part-r-00001"));
+  EXPECT_THAT(ModesPage({report}), HasSubstr("RESULTS DISAGREE for sort"));
+  const auto json = nlohmann::json::parse(ModesJson({report}));
   EXPECT_EQ(json["agree"], false);
   EXPECT_EQ(json["programs"][0]["agreement"], "part-r-00001 differs at byte 7");
   EXPECT_EQ(json["programs"][0]["ways"][0]["spilled_bytes"], 3 << 20);
@@ -228,15 +305,61 @@ TEST(ModesReportTest, ADisagreementIsLoudAndInTheJsonToo) {
   EXPECT_EQ(json["programs"][0]["ways"][0]["phase_seconds"]["map stages"], 4.0);
 }
 
-TEST(ModesReportTest, ThePageShowsTablesChartsAndSentences) {
-  const std::string html = RenderHtml(ModesHtml(SmallReport()));
-  EXPECT_THAT(html, HasSubstr("tusk bench modes on 3 nodes with 6 vcores"));
-  EXPECT_THAT(html, HasSubstr("<h3>Where the time went</h3>"));
-  EXPECT_THAT(html, HasSubstr("<title>map stages: 4.00 s</title>"));
-  EXPECT_THAT(html, HasSubstr("<h3>Bytes moved</h3>"));
-  EXPECT_THAT(html, HasSubstr("<h3>Time of each iteration</h3>"));
-  EXPECT_THAT(html, HasSubstr("<p>Because.</p>"));
-  EXPECT_THAT(html, HasSubstr("One run each"));
+TEST(ModesSummaryTest, HasABarForEachModeTheFactorAndOneReason) {
+  EXPECT_EQ(SummaryText({SmallReport()}),
+            "On this machine's own disk. Add --compare-disks to see a slow one beside it.\n"
+            "\n"
+            "Sort, 100 MB: memory is 2.0 times as fast\n"
+            "  disk             ################################################## 8.00 s\n"
+            "  memory           ######################### 4.00 s\n"
+            "  Why: No single cause that was measured explains most of it. The largest gap is\n"
+            "       in 'reduce and result stages': 3.50 s against 1.00 s.\n"
+            "\n"
+            "The results agree. One run each. --explain shows all figures.\n");
+}
+
+TEST(ModesSummaryTest, SaysHowMuchOfALoopsGainIsOwedToMemory) {
+  ModesReport report = SmallReport();
+  ModesComparison& loop = report.programs[0];
+  loop.ways.insert(loop.ways.begin() + 1, Figures("lr-rdd", "disk", 0.5, 2.5, 1.1));
+  loop.groups = {{"Loop", 0, 2}};
+  const auto reason = [&] { return Summarize({report})[0].disks[0].verdict.reason; };
+  EXPECT_THAT(reason(), HasSubstr("A cache on disk is not clearly slower here."));
+  loop.ways[1] = Figures("lr-rdd", "disk", 0.5, 2.5, 7);
+  EXPECT_THAT(reason(), HasSubstr("With its cache on disk, the RDD takes 2.5 times as long."));
+}
+
+TEST(ModesSummaryTest, TwoDisksStandSideBySideOnOneScale) {
+  ModesReport fast = SmallReport();
+  fast.programs[0].ways[0] = Figures("sort", "disk", 0.5, 2.5, 1);
+  ModesReport slow = SmallReport();
+  slow.disk = DiskSpeed{150 << 20, std::chrono::milliseconds(8)};
+  const std::string text = SummaryText({fast, slow});
+  EXPECT_THAT(
+      text,
+      HasSubstr("  disk             ########### 4.00 s             ##################### 8.00 s\n"
+                "  memory           ########### 4.00 s             ########### 4.00 s\n"
+                "                   no clear winner                memory 2.0 times as fast\n"));
+  for (const std::string_view line : Split(text, '\n')) EXPECT_LE(line.size(), 80U) << line;
+  EXPECT_THAT(ModesPage({fast, slow}),
+              AllOf(HasSubstr("fast disk:</b> Memory brings no clear gain for sort."),
+                    HasSubstr("slow disk:</b> Memory wins at sort (2.0 times as fast).")));
+  EXPECT_EQ(nlohmann::json::parse(ModesJson({fast, slow}))[1]["disk"]["seek_seconds"], 0.008);
+}
+
+TEST(ModesPageTest, BeginsWithTheVerdictAndItsChartsAndFoldsTheRest) {
+  const std::string html = ModesPage({SmallReport()});
+  const size_t fold = html.find("<details>");
+  ASSERT_NE(fold, std::string::npos);
+  EXPECT_THAT(
+      html.substr(0, fold),
+      AllOf(HasSubstr("Memory wins at sort (2.0 times as fast)."), HasSubstr("<b>8.00 s</b>"),
+            HasSubstr("Time of each iteration"), Not(HasSubstr("<table"))));
+  EXPECT_THAT(html.substr(fold),
+              AllOf(HasSubstr("<td>6 of 8</td>"), HasSubstr("title=\"map stages: 4.00 s\""),
+                    HasSubstr("Bytes moved"), HasSubstr("<li>Because.</li>"),
+                    HasSubstr("3 nodes with 6 vcores")));
+  EXPECT_THAT(html, AllOf(Not(HasSubstr("by fd")), Not(HasSubstr("first it."))));
 }
 
 }  // namespace

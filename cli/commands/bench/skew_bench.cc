@@ -1,8 +1,8 @@
 #include "cli/commands/bench/skew_bench.h"
 
-#include <charconv>
 #include <cstdio>
 
+#include "cli/option_parser.h"
 #include "mapreduce/client/job_client.h"
 
 namespace tusk::cli {
@@ -16,41 +16,15 @@ constexpr const char* kSkewUsage =
     "disagree.\n";
 
 struct SkewOptions {
-  std::string records = "4000000";
-  std::string partitions = "8";
+  int records = 4'000'000;
+  int partitions = 8;
   std::string mode = "memory";
 };
-
-Status CheckNumber(const std::string& option, const std::string& text, int least, int most) {
-  int value = 0;
-  const char* const end = text.data() + text.size();
-  if (std::from_chars(text.data(), end, value).ptr == end && value >= least && value <= most)
-    return Status::Ok();
-  return InvalidArgumentError(option + " " + text + ": expected a number from " +
-                              std::to_string(least) + " to " + std::to_string(most));
-}
-
-StatusOr<SkewOptions> ParseOptions(const std::vector<std::string>& args) {
-  SkewOptions options;
-  for (size_t i = 0; i < args.size(); i += 2) {
-    std::string* const value = args[i] == "--records"      ? &options.records
-                               : args[i] == "--partitions" ? &options.partitions
-                               : args[i] == "--mode"       ? &options.mode
-                                                           : nullptr;
-    if (value == nullptr) return InvalidArgumentError("unknown option " + args[i]);
-    if (i + 1 == args.size()) return InvalidArgumentError(args[i] + " needs a value");
-    *value = args[i + 1];
-  }
-  RETURN_IF_ERROR(CheckNumber("--records", options.records, 1, 2'000'000'000));
-  RETURN_IF_ERROR(CheckNumber("--partitions", options.partitions, 2, 1000));
-  if (options.mode == "memory" || options.mode == "disk") return options;
-  return InvalidArgumentError("--mode is disk or memory, not " + options.mode);
-}
 
 Status Run(const Configuration& configuration, const SkewOptions& options) {
   mapreduce::JobSubmission submission;
   submission.program = ProgramDir() + "/examples/skew";
-  submission.args = {options.records, options.partitions};
+  submission.args = {std::to_string(options.records), std::to_string(options.partitions)};
   submission.name = "skew";
   submission.configuration = configuration;
   submission.configuration.Set("tusk.job.mode", options.mode);
@@ -58,8 +32,8 @@ Status Run(const Configuration& configuration, const SkewOptions& options) {
   ASSIGN_OR_RETURN(const yarnlite::ApplicationId id, client->Submit(submission));
   std::fprintf(stderr, "submitted %s\n", id.ToString().c_str());
   ASSIGN_OR_RETURN(const mapreduce::ProgramReport report, client->Follow(id, {}));
-  std::printf("%s records in %s partitions, %s mode\n%s", options.records.c_str(),
-              options.partitions.c_str(), options.mode.c_str(), report.output_tail.c_str());
+  std::printf("%d records in %d partitions, %s mode\n%s", options.records, options.partitions,
+              options.mode.c_str(), report.output_tail.c_str());
   if (report.status.state == mapreduce::ProgramState::kSucceeded) return Status::Ok();
   return AbortedError(report.status.diagnostics);
 }
@@ -67,17 +41,13 @@ Status Run(const Configuration& configuration, const SkewOptions& options) {
 }  // namespace
 
 int RunSkewBench(Invocation& invocation) {
-  for (const std::string& word : invocation.args) {
-    if (word != "--help" && word != "-help" && word != "-h") continue;
-    std::fputs(kSkewUsage, stdout);
-    return kExitOk;
-  }
-  const auto options = ParseOptions(invocation.args);
-  const Status status = options.ok() ? Run(invocation.conf, *options) : options.status();
-  if (status.ok()) return kExitOk;
-  std::fprintf(stderr, "%s: %s\n%s", invocation.program.c_str(), status.message().c_str(),
-               options.ok() ? "" : kSkewUsage);
-  return options.ok() ? kExitError : kExitUsage;
+  SkewOptions options;
+  const Syntax syntax{.options = {Option::Number("--records", 1, 2'000'000'000, &options.records),
+                                  Option::Number("--partitions", 2, 1000, &options.partitions),
+                                  Option::Choice("--mode", {"disk", "memory"}, &options.mode)}};
+  if (const auto exit_code = ReadCommandLine(&invocation, syntax, kSkewUsage)) return *exit_code;
+  const Status status = Run(invocation.conf, options);
+  return status.ok() ? kExitOk : Fail(invocation.program, status);
 }
 
 }  // namespace tusk::cli
