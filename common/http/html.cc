@@ -68,8 +68,6 @@ footer { margin-top: 2.5em; color: var(--soft); font-size: 0.85em; }
 svg:not([width]) { width: 100%; height: auto; }
 svg text { font-size: 12.5px; fill: var(--ink); }
 .grid { stroke: var(--rule); }
-.box { fill: var(--panel); stroke: var(--rule); }
-.edge { fill: none; stroke: var(--soft); stroke-width: 1.5; } .edge.bad { stroke: var(--bad); }
 )";
 
 // The policy makes the browser refuse scripts and whatever lies elsewhere.

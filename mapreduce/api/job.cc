@@ -155,7 +155,7 @@ StatusOr<mapreduce::JobResult> Job::Run() {
     RETURN_IF_ERROR(SampleRanges(tasks, static_cast<size_t>(reducers), &options));
   }
   mapreduce::JobLineage lineage(engine_.get(), name_, options);
-  RETURN_IF_ERROR(lineage.AddMaps(std::move(tasks)));
+  RETURN_IF_ERROR(lineage.AddMaps(std::move(tasks), reducers > 0 ? parts_.shuffle : nullptr));
   if (reducers > 0) RETURN_IF_ERROR(lineage.AddReduce(parts_.shuffle, parts_.reduce, reducers));
   const bool reducer_left_out = reducers == 0 && parts_.shuffle != nullptr;
   return lineage.Run(reducer_left_out ? parts_.map_output : parts_.output,

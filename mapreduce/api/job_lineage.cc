@@ -1,5 +1,8 @@
 #include "mapreduce/api/job_lineage.h"
 
+#include <utility>
+
+#include "mapreduce/api/phase_names.h"
 #include "mapreduce/engine/plan/task_context.h"
 
 namespace tusk::mapreduce {
@@ -21,7 +24,7 @@ struct PassOn final : Operator {
 }  // namespace
 
 JobLineage::JobLineage(Engine* engine, std::string name, const JobOptions& options)
-    : engine_(engine), name_(std::move(name)) {
+    : engine_(engine), name_(std::move(name)), options_(options) {
   Writer bound(&bound_);
   options.Encode(&bound);
 }
@@ -32,14 +35,20 @@ Status JobLineage::Add(LineageNode node) {
   return Status::Ok();
 }
 
-Status JobLineage::AddMaps(std::vector<MapTask> tasks) {
+Status JobLineage::AddMaps(std::vector<MapTask> tasks, const OpDescriptor* shuffle) {
   LineageNode all{.op = {DescriptorOf<PassOn>()}, .name = "Map " + name_};
+  all.calls = CallsOfPhase(shuffle, options_);
   for (auto task = tasks.begin(); task != tasks.end();) {
     LineageNode map{.op = {task->map, bound_}, .name = all.name};
     for (; task != tasks.end() && task->map == map.op.descriptor; ++task) {
       map.inputs.push_back(std::move(task->split));
     }
     const int count = map.partitions = static_cast<int>(map.inputs.size());
+    map.calls = CallsOfPhase(map.op.descriptor, options_);
+    if (std::cmp_equal(count,
+                       tasks.size())) {  // There is one kind of input, so `all` is not added.
+      map.calls.insert(map.calls.end(), all.calls.begin(), all.calls.end());
+    }
     RETURN_IF_ERROR(Add(std::move(map)));
     all.parents.emplace_back(NarrowDependency{.parent = last_,
                                               .mapping = NarrowDependency::Mapping::kRange,
@@ -53,6 +62,7 @@ Status JobLineage::AddMaps(std::vector<MapTask> tasks) {
 Status JobLineage::AddReduce(const OpDescriptor* shuffle, const OpDescriptor* reduce,
                              int reducers) {
   LineageNode node{.op = {reduce, bound_}, .partitions = reducers, .name = "Reduce " + name_};
+  node.calls = CallsOfPhase(reduce, options_);
   node.parents.emplace_back(ShuffleDependency{.id = engine_->NewShuffle(),
                                               .parent = last_,
                                               .partitions = reducers,

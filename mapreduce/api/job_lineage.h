@@ -25,7 +25,9 @@ class JobLineage {
   // Every operator is bound to `options`.
   JobLineage(Engine* engine, std::string name, const JobOptions& options);
 
-  Status AddMaps(std::vector<MapTask> tasks);
+  // `shuffle` is the sink that AddReduce will be given, or null. The page names its combiner here,
+  // because that runs in the map tasks.
+  Status AddMaps(std::vector<MapTask> tasks, const OpDescriptor* shuffle = nullptr);
   Status AddReduce(const OpDescriptor* shuffle, const OpDescriptor* reduce, int reducers);
   // Computes the node that was added last. Without a `sink` that node sets the results itself.
   StatusOr<JobResult> Run(const OpDescriptor* sink = nullptr,
@@ -36,6 +38,7 @@ class JobLineage {
 
   Engine* const engine_;
   const std::string name_;
+  const JobOptions options_;
   std::string bound_;
   LineageId last_;
   std::vector<std::shared_ptr<Engine>> held_;

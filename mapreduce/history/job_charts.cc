@@ -1,122 +1,73 @@
 #include "mapreduce/history/job_charts.h"
 
+#include <algorithm>
+#include <cmath>
+#include <cstdio>
 #include <map>
-#include <set>
 
 #include "common/base/quantity.h"
+#include "mapreduce/history/axis.h"
+#include "mapreduce/history/job_html.h"
 
 namespace tusk::mapreduce {
 namespace {
 
-constexpr double kWidth = 1100;
-constexpr double kLabelWidth = 110;
-constexpr double kPlotWidth = kWidth - kLabelWidth - 30;
-constexpr double kBoxWidth = 200;
-constexpr double kBoxHeight = 64;
-constexpr double kColumnStep = kBoxWidth + 95;
-constexpr double kRowStep = kBoxHeight + 16;
-constexpr double kLaneStep = 18;
-constexpr char kRed[] = "#d62f3a";
-constexpr char kGrey[] = "#9aa3ad";
+constexpr int kLaneStep = 16;
+constexpr int kStepsAcross = 6;  // So many labels fit beside each other on a telephone.
+constexpr char kFailureRed[] = "#d62f3a";
+constexpr char kEarlierStageBlue[] = "#a9c6ee";
+constexpr char kKilledGrey[] = "#9aa3ad";
 
-const char* ColourOf(StageId stage) {
-  constexpr const char* kColours[] = {"#8c6d4f", "#3b7dd8", "#2f9e77",
-                                      "#e0a030", "#8a63c9", "#35aec4"};
-  return kColours[static_cast<uint32_t>(stage.value()) % std::size(kColours)];
+// Returns a place across the chart.
+std::string Across(double fraction) {
+  char text[32];
+  std::snprintf(text, sizeof(text), "%.2f%%", 100 * fraction);
+  return text;
 }
 
-// Cuts between UTF-8 characters.
-std::string Shortened(const std::string& text, size_t most) {
-  if (text.size() <= most) return text;
-  while (most > 0 && (text[most] & 0xc0) == 0x80) --most;
-  return text.substr(0, most) + "…";
+// Returns a round number without zeros after its last digit: "0.25", "2", "1,500".
+std::string RoundNumberText(double mark) {
+  if (mark >= 1000 && mark < 1e18 && mark == std::floor(mark))
+    return GroupedText(static_cast<int64_t>(mark));
+  char text[32];
+  std::snprintf(text, sizeof(text), "%.10g", mark);
+  return text;
 }
 
-Html Label(double x, double y, const Html& text, const char* anchor = "start") {
+Html ChartLabel(const Html& x, double y, const Html& text, const char* anchor) {
   return Markup(R"(<text x="{}" y="{}" text-anchor="{}">{}</text>)", {x, y, anchor, text});
 }
 
-Html Bar(double x, double y, double width, double height, const char* colour, const Html& tip) {
+Html ChartBar(double left, double y, double width, double height, const char* colour,
+              const Html& tip) {
   return Markup(R"(<rect x="{}" y="{}" width="{}" height="{}" fill="{}"><title>{}</title></rect>)",
-                {x, y, width, height, colour, tip});
+                {Across(left), y, Across(width), height, colour, tip});
 }
 
-Html Rule(double x1, double y1, double x2, double y2) {
-  return Markup(R"(<line class="grid" x1="{}" y1="{}" x2="{}" y2="{}"/>)", {x1, y1, x2, y2});
+Html ChartRule(double left, double top, double right, double bottom) {
+  return Markup(R"(<line class="grid" x1="{}" y1="{}" x2="{}" y2="{}"/>)",
+                {Across(left), top, Across(right), bottom});
 }
 
-Html Picture(const char* name, double height, const Html& body) {
-  return Markup("<svg role=\"img\" aria-label=\"{}\" viewBox=\"0 0 {} {}\">{}</svg>\n",
-                {name, kWidth, height, body});
+Html ChartPicture(const char* name, double height, const Html& body) {
+  return Markup(
+      "<svg class=\"chart\" role=\"img\" aria-label=\"{}\" width=\"100%\" height=\"{}\">{}</svg>\n",
+      {name, height, body});
 }
 
-struct Box {
-  const StageView* stage = nullptr;
-  int column = 0;
-  int row = 0;
-
-  double x() const { return 1 + column * kColumnStep; }
-  double y() const { return 1 + row * kRowStep; }
-};
-
-// A stage stands to the right of all its parents. It takes the row of the parent that is furthest
-// to the left, so that no edge has to cross a box, unless another stage has taken that row.
-std::map<StageId, Box> PlaceStages(std::span<const StageView> stages) {
-  std::map<StageId, Box> boxes;
-  std::set<const Box*> continued;
-  int rows = 0;
-  for (const StageView& stage : stages) {
-    Box box{&stage};
-    const Box* leader = nullptr;
-    for (const StageId id : stage.detail.parents) {
-      if (!boxes.contains(id)) continue;
-      const Box& parent = boxes.at(id);
-      box.column = std::max(box.column, parent.column + 1);
-      if (leader == nullptr || parent.column < leader->column) leader = &parent;
-    }
-    box.row = leader != nullptr && continued.insert(leader).second ? leader->row : rows++;
-    boxes[stage.status->id] = box;
-  }
-  return boxes;
-}
-
-Html DrawBox(const Box& box) {
-  const StageView& stage = *box.stage;
-  std::string files;
-  if (stage.detail.input_bytes > 0) files = "in " + BytesText(stage.detail.input_bytes) + " ";
-  if (stage.detail.output_bytes > 0) files += "out " + BytesText(stage.detail.output_bytes);
-  Html out = Markup(R"(<rect class="box" x="{}" y="{}" width="{}" height="{}"/>)",
-                    {box.x(), box.y(), kBoxWidth, kBoxHeight});
-  out += Bar(box.x(), box.y(), 5, kBoxHeight, ColourOf(stage.status->id), stage.Title());
-  const double x = box.x() + 13;
-  out += Label(x, box.y() + 19,
-               Markup(R"(<tspan font-weight="bold">{}</tspan> {})",
-                      {stage.number(), Shortened(stage.status->name, 21)}));
-  out += Label(
-      x, box.y() + 37,
-      Markup("{}/{} tasks, {}", {stage.done, stage.status->tasks, SecondsText(stage.seconds)}));
-  out += Label(x, box.y() + 55, files);
-  return Markup("<g><title>{}</title>{}</g>\n", {stage.detail.operators, out});
-}
-
-Html DrawEdge(const Box& from, const Box& to) {
-  const double x1 = from.x() + kBoxWidth;
-  const double y1 = from.y() + kBoxHeight / 2;
-  const double y2 = to.y() + kBoxHeight / 2;
-  const StageStatus& writer = *from.stage->status;
-  return Markup(R"(<path class="edge{}" d="M{} {}H{}V{}H{}m-7 -4l7 4l-7 4"/>)",
-                {writer.skew.empty() ? "" : " bad", x1, y1, to.x() - 20, y2, to.x()}) +
-         Label(x1 + 7, y1 - 6, BytesText(writer.shuffle_bytes));
-}
-
-// The stretch of time in which attempts ran, in seconds since the program's start.
+// The stretch of time in which attempts ran, in seconds since the program's start. It begins and
+// ends at a multiple of `step`.
 struct TimeAxis {
   explicit TimeAxis(const JobView& job) : start_ms(job.status.start_ms) {
-    from = to = job.attempts.empty() ? 0 : Begin(job.attempts.front());
+    from = job.attempts.empty() ? 0 : Begin(job.attempts.front());
+    double to = from;
     for (const AttemptDetail& attempt : job.attempts) {
       from = std::min(from, Begin(attempt));
       to = std::max(to, End(attempt));
     }
+    step = RoundMarks(std::max(to - from, 0.01), kStepsAcross).at(1);
+    from = std::floor(from / step) * step;
+    steps = static_cast<int>(std::clamp(std::ceil((to - from) / step), 1.0, kStepsAcross + 1.0));
   }
   double Begin(const AttemptDetail& attempt) const {
     return SecondsBetween(start_ms, attempt.start_ms);
@@ -124,31 +75,35 @@ struct TimeAxis {
   double End(const AttemptDetail& attempt) const {
     return Begin(attempt) + SecondsBetween(0, attempt.run_ms);
   }
-  double X(double seconds) const {
-    return kLabelWidth + kPlotWidth * (seconds - from) / std::max(to - from, 0.001);
-  }
+  double Fraction(double seconds) const { return (seconds - from) / (step * steps); }
 
   int64_t start_ms;
   double from;
-  double to;
+  double step;
+  int steps;
 };
 
-Html DrawAttempt(const AttemptDetail& attempt, const TimeAxis& axis, double y) {
-  constexpr const char* kStates[] = {"running", "succeeded", "failed", "killed"};
-  const char* const colour = attempt.state == AttemptState::kFailed   ? kRed
-                             : attempt.state == AttemptState::kKilled ? kGrey
-                                                                      : ColourOf(attempt.stage);
-  const double x = axis.X(axis.Begin(attempt));
-  return Bar(
-      x, y, std::max(1.0, axis.X(axis.End(attempt)) - x - 1), kLaneStep - 3, colour,
+Html DrawAttempt(const JobView& job, const AttemptDetail& attempt, const TimeAxis& axis, double y) {
+  constexpr double kGapAfterBar = 0.001;  // These two are fractions of the chart's width.
+  constexpr double kNarrowestBar = 0.0015;
+  const StageView* const stage = job.Find(attempt.stage);
+  const char* const colour = attempt.state == AttemptState::kFailed   ? kFailureRed
+                             : attempt.state == AttemptState::kKilled ? kKilledGrey
+                             : stage == nullptr                       ? kEarlierStageBlue
+                                                                      : StageColour(*stage);
+  const double left = axis.Fraction(axis.Begin(attempt));
+  return ChartBar(
+      left, y, std::max(kNarrowestBar, axis.Fraction(axis.End(attempt)) - left - kGapAfterBar),
+      kLaneStep - 3, colour,
       Markup(
           "stage {}, partition {}: {}, {}{}",
           {attempt.stage.value(), attempt.partition, SecondsText(SecondsBetween(0, attempt.run_ms)),
-           kStates[static_cast<int>(attempt.state)], attempt.speculative ? ", speculative" : ""}));
+           AttemptStateName(attempt.state), attempt.speculative ? ", speculative" : ""}));
 }
 
 // Draws one worker's attempts from `*y` down, and moves `*y` below them.
-Html DrawLanes(std::vector<const AttemptDetail*> attempts, const TimeAxis& axis, double* y) {
+Html DrawLanes(const JobView& job, std::vector<const AttemptDetail*> attempts, const TimeAxis& axis,
+               double* y) {
   constexpr double kRounding = 0.0015;  // Times are whole milliseconds.
   std::ranges::sort(attempts, {},
                     [](const auto* one) { return std::pair(one->start_ms, one->run_ms); });
@@ -160,8 +115,8 @@ Html DrawLanes(std::vector<const AttemptDetail*> attempts, const TimeAxis& axis,
         std::ranges::find_if(lane_ends, [&](double end) { return end <= begin + kRounding; });
     if (lane == lane_ends.end()) lane = lane_ends.emplace(lane);
     *lane = axis.End(*attempt);
-    out +=
-        DrawAttempt(*attempt, axis, *y + kLaneStep * static_cast<double>(lane - lane_ends.begin()));
+    out += DrawAttempt(job, *attempt, axis,
+                       *y + kLaneStep * static_cast<double>(lane - lane_ends.begin()));
   }
   *y += kLaneStep * static_cast<double>(lane_ends.size());
   return out;
@@ -169,76 +124,76 @@ Html DrawLanes(std::vector<const AttemptDetail*> attempts, const TimeAxis& axis,
 
 }  // namespace
 
-Html StageMark(StageId stage) {
-  return Markup(R"(<span style="color: {}">■</span>&nbsp;)", {ColourOf(stage)});
-}
-
-Html StageGraph(std::span<const StageView> stages) {
-  const std::map<StageId, Box> boxes = PlaceStages(stages);
-  Html edges;
-  Html drawn;
-  double width = 0;
-  double height = 0;
-  for (const auto& [id, box] : boxes) {
-    for (const StageId parent : box.stage->detail.parents) {
-      if (boxes.contains(parent)) edges += DrawEdge(boxes.at(parent), box);
-    }
-    drawn += DrawBox(box);
-    width = std::max(width, box.x() + kBoxWidth + 1);
-    height = std::max(height, box.y() + kBoxHeight + 1);
-  }
-  return Markup(
-      "<div class=\"wide\"><svg role=\"img\" aria-label=\"stages\" width=\"{}\" "
-      "height=\"{}\">{}{}</svg></div>\n",
-      {width, height, edges, drawn});
-}
-
 Html TimeLine(const JobView& job) {
-  constexpr int kTicks = 5;
   std::map<std::string, std::vector<const AttemptDetail*>> by_host;
   for (const AttemptDetail& attempt : job.attempts) by_host[attempt.host].push_back(&attempt);
   const TimeAxis axis(job);
   Html bars;
   Html grid;
-  double y = 4;
+  double y = 0;
   for (auto& [host, attempts] : by_host) {
-    bars += Label(0, y + 12, Shortened(host, 15));
-    bars += DrawLanes(std::move(attempts), axis, &y);
-    grid += Rule(0, y + 2, kLabelWidth + kPlotWidth, y + 2);
-    y += 8;
+    bars += ChartLabel(4, y + 14, host, "start");
+    y += 20;
+    bars += DrawLanes(job, std::move(attempts), axis, &y);
+    y += 2;
+    grid += ChartRule(0, y, 1, y);
   }
-  for (int tick = 0; tick <= kTicks; ++tick) {
-    const double seconds = axis.from + (axis.to - axis.from) * tick / kTicks;
-    const double x = axis.X(seconds);
-    grid += Rule(x, 0, x, y) + Label(x, y + 14, SecondsText(seconds), "middle");
+  for (int mark = 0; mark <= axis.steps; ++mark) {
+    const double seconds = axis.from + axis.step * mark;
+    const double x = axis.Fraction(seconds);
+    // Only the last label has the unit, so that all of them fit at any width.
+    const bool last = mark == axis.steps;
+    grid += ChartRule(x, 0, x, y + 4);
+    grid += ChartLabel(Across(x), y + 17, RoundNumberText(seconds) + (last ? " s" : ""),
+                       last        ? "end"
+                       : mark == 0 ? "start"
+                                   : "middle");
   }
-  return Picture("time line", y + 20, grid + bars);
+  return ChartPicture("time line", y + 22, grid + bars);
 }
 
 Html PartitionChart(const StageView& stage) {
   constexpr double kTop = 10;
   constexpr double kBottom = 100;
+  constexpr size_t kColumnsThatFillTheWidth = 12;
+  constexpr const char* kUnits[] = {" B", " KB", " MB", " GB", " TB", " PB", " EB"};
   const std::vector<int64_t>& bytes = stage.detail.partition_bytes;
   const int64_t largest = std::max<int64_t>(1, std::ranges::max(bytes));
-  const int64_t per_entry = stage.detail.partitions_per_entry;
-  const double step = std::min(60.0, kPlotWidth / static_cast<double>(bytes.size()));
-  const double right = kLabelWidth + step * static_cast<double>(bytes.size());
-  const int64_t label_every = (std::ssize(bytes) + 15) / 16;
-  Html out = Rule(kLabelWidth, kTop, right, kTop) + Rule(kLabelWidth, kBottom, right, kBottom) +
-             Label(kLabelWidth - 8, kTop + 4, BytesText(largest), "end");
+  int unit = 0;
+  while (largest >> (10 * unit) >= 1024) ++unit;
+  const auto in_units = [&](int64_t size) {
+    return std::ldexp(static_cast<double>(std::max<int64_t>(0, size)), -10 * unit);
+  };
+  const std::vector<double> marks = RoundMarks(in_units(largest), 4);
+  const auto y_of = [&](double size) { return kBottom - (kBottom - kTop) * size / marks.back(); };
+  const double step = 1 / static_cast<double>(std::max(bytes.size(), kColumnsThatFillTheWidth));
+  const double right = step * static_cast<double>(bytes.size());
+  Html out;
+  for (const double mark : marks) {
+    out += ChartRule(0, y_of(mark), right, y_of(mark));
+    out += ChartLabel(-8, y_of(mark) + 4, RoundNumberText(mark) + kUnits[unit], "end");
+  }
+  const int64_t per_entry = std::max(1, stage.detail.partitions_per_entry);
   for (int64_t i = 0; i < std::ssize(bytes); ++i) {
-    const double x = kLabelWidth + step * static_cast<double>(i);
-    const double height =
-        (kBottom - kTop) * static_cast<double>(bytes[i]) / static_cast<double>(largest);
+    const double top = y_of(in_units(bytes[i]));
     const bool hot = bytes[i] == largest && !stage.status->skew.empty();
     const Html which = per_entry == 1 ? Markup("partition {}", {i})
                                       : Markup("the largest of {} partitions from {} on",
                                                {per_entry, i * per_entry});
-    out += Bar(x + step * 0.1, kBottom - height, step * 0.8, height,
-               hot ? kRed : ColourOf(stage.status->id), which + ": " + BytesText(bytes[i]));
-    if (i % label_every == 0) out += Label(x + step / 2, kBottom + 16, i * per_entry, "middle");
+    out += ChartBar(step * (static_cast<double>(i) + 0.1), top, step * 0.8, kBottom - top,
+                    hot ? kFailureRed : StageColour(stage), which + ": " + BytesText(bytes[i]));
   }
-  return Picture("partition sizes", kBottom + 22, out);
+  const auto partitions = static_cast<double>(std::ssize(bytes) * per_entry);
+  const double label_every = bytes.size() <= kColumnsThatFillTheWidth
+                                 ? static_cast<double>(per_entry)
+                                 : RoundMarks(partitions, kStepsAcross).at(1);
+  for (int label = 0; label * label_every < partitions; ++label) {
+    const double partition = label * label_every;
+    out += ChartLabel(Across(right * (partition + 0.5) / partitions), kBottom + 16,
+                      RoundNumberText(partition), "middle");
+  }
+  return Markup("<div class=\"columns\">{}</div>\n",
+                {ChartPicture("partition sizes", kBottom + 22, out)});
 }
 
 }  // namespace tusk::mapreduce

@@ -40,7 +40,7 @@ std::string AboutItsTasks(const JobView& job, const StageView& stage) {
 // Whether the stage has an operator of exactly this name.
 bool Has(const StageView* stage, const std::string& name) {
   return stage != nullptr &&
-         (", " + stage->detail.operators).find(", " + name + " at ") != std::string::npos;
+         std::ranges::count(stage->detail.operators, name, &OperatorDetail::name) > 0;
 }
 
 // Returns how long a stage has waited for its first slot, as far as that is known.

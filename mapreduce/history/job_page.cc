@@ -1,26 +1,25 @@
 #include "mapreduce/history/job_page.h"
 
+#include <algorithm>
+#include <map>
+#include <set>
+
 #include "common/base/quantity.h"
 #include "mapreduce/history/job_charts.h"
+#include "mapreduce/history/job_counters.h"
 #include "mapreduce/history/job_findings.h"
+#include "mapreduce/history/job_graph.h"
+#include "mapreduce/history/job_html.h"
+#include "mapreduce/history/job_tasks.h"
 
 namespace tusk::mapreduce {
 namespace {
 
 constexpr int kRefreshSeconds = 3;
-constexpr size_t kStagesDrawn = 16;
+constexpr size_t kStagesUnfolded = 12;
 constexpr size_t kShufflesDrawn = 8;
 constexpr size_t kSkewsNamed = 2;
-constexpr size_t kFailuresListed = 20;
 constexpr size_t kMostRows = 1000;
-
-Html Note(const Html& text) {
-  return Markup("<p class=\"subtitle\">{}</p>\n", {text});
-}
-
-Html BytesCell(int64_t bytes) {
-  return bytes == 0 ? Html() : Markup("<span class=\"whole\">{}</span>", {BytesText(bytes)});
-}
 
 int64_t OwnCounter(const JobView& job, std::string_view name) {
   return job.status.counters.Get(counter::kTuskGroup, name);
@@ -28,25 +27,29 @@ int64_t OwnCounter(const JobView& job, std::string_view name) {
 
 Html Summary(const JobView& job) {
   const ProgramStatus& status = job.status;
-  Html line =
-      Markup("{} {} {} · {} · {} · {} mode",
-             {StateHtml(status.state), job.running() ? "for" : "after", SecondsText(job.seconds),
-              status.application_id, status.user, JobModeName(status.mode)});
+  Html line = Markup(
+      "{} {} {} · {} · {} · {} mode",
+      {HtmlState(ProgramStateName(status.state)), job.running() ? "for" : "after",
+       SecondsText(job.seconds), status.application_id, status.user, JobModeName(status.mode)});
   if (job.running() && status.left_ms >= 0) line += " · " + TimeLeftText(status);
-  if (status.diagnostics.empty()) return Note(line);
-  return Note(line) + Markup("<pre class=\"bad\">{}</pre>\n", {status.diagnostics});
+  if (status.state == ProgramState::kFailed) return JobNote(line) + FailureBox(job);
+  if (status.diagnostics.empty()) return JobNote(line);
+  return JobNote(line) + Markup("<pre class=\"bad\">{}</pre>\n", {status.diagnostics});
 }
 
-// Returns the stages that have written a shuffle: skewed ones first, then by size.
+// Returns the stages that have written a shuffle: skewed ones first, then by size. One stage stands
+// for all that are folded with it.
 std::vector<const StageView*> NotableShuffles(const JobView& job, size_t most) {
   std::vector<const StageView*> stages;
   for (const StageView& stage : job.stages) {
     if (stage.status->shuffle_bytes > 0 && !stage.detail.partition_bytes.empty())
       stages.push_back(&stage);
   }
-  std::ranges::sort(stages, std::greater(), [](const StageView* stage) {
+  std::ranges::stable_sort(stages, std::greater(), [](const StageView* stage) {
     return std::pair(!stage->status->skew.empty(), stage->status->shuffle_bytes);
   });
+  std::set<int> folds;
+  std::erase_if(stages, [&](const StageView* stage) { return !folds.insert(stage->fold).second; });
   stages.resize(std::min(stages.size(), most));
   return stages;
 }
@@ -69,63 +72,76 @@ Html Findings(const JobView& job) {
 
 Html Graph(const JobView& job) {
   if (job.stages.empty()) return HtmlParagraph("The program has begun no job.");
-  Html out = HtmlHeading("Stages") + StageGraph(LastOf(job.stages, kStagesDrawn));
-  if (job.stages.size() > kStagesDrawn)
-    out += Note(Markup("These are the last {} stages.", {kStagesDrawn}));
-  return out;
+  Html note;
+  if (std::ranges::any_of(job.stages,
+                          [](const auto& stage) { return !stage.detail.parents.empty(); }))
+    note = "Grey arrows are shuffles.";
+  if (!job.cache_users.empty())
+    note += " Green arrows lead from a cached RDD to the stages that it feeds.";
+  if (std::ranges::max_element(job.stages, {}, &StageView::fold)->fold + 1 < std::ssize(job.stages))
+    note += " What the program repeats is drawn once, with the sums of its rounds.";
+  if (job.stages.front().number() > 1)
+    note += Markup(" Stages before {} are neither shown nor counted here.",
+                   {job.stages.front().number()});
+  return HtmlHeading("Stages") + JobGraph(job) + JobNote(note);
+}
+
+// Hides what has a line for each stage behind a click, if stages are many.
+Html FoldedIfLong(const JobView& job, const Html& lines) {
+  if (job.stages.size() <= kStagesUnfolded) return lines;
+  return HtmlDetails(CountOf(std::ssize(job.stages), "stage"), lines);
 }
 
 Html StageTable(const JobView& job) {
+  if (job.stages.empty()) return {};
+  const auto count = [](int64_t number) { return number == 0 ? "" : GroupedText(number); };
   Html rows;
   for (const StageView& stage : job.stages) {
     const StageStatus& status = *stage.status;
-    rows += HtmlRow({StageMark(status.id) + stage.number(),
-                     stage.detail.operators.empty() ? status.name : stage.detail.operators,
-                     Markup("{}/{}", {stage.done, status.tasks}),
-                     Markup("<span class=\"whole\">{}</span>", {SecondsText(stage.seconds)}),
+    rows += HtmlRow({StageMark(stage) + stage.number(),
+                     Markup("<span class=\"whole\">{}</span>", {status.name}),
+                     HtmlLink("#stage-" + std::to_string(stage.number()),
+                              GroupedText(stage.done) + "/" + GroupedText(status.tasks)),
+                     stage.begun() ? SecondsCell(stage.seconds) : Html(),
                      BytesCell(stage.detail.input_bytes), BytesCell(status.shuffle_bytes),
-                     BytesCell(stage.detail.output_bytes), status.failed_attempts,
-                     stage.detail.recomputed});
+                     BytesCell(stage.detail.output_bytes), count(status.failed_attempts),
+                     count(stage.detail.recomputed)});
   }
-  if (rows.empty()) return {};
   return HtmlHeading("Stage by stage") +
-         HtmlTable({"Stage", "Operators", "Tasks", "Time", "Read", "Shuffled", "Written", "Failed",
-                    "Computed again"},
-                   rows);
+         FoldedIfLong(job, HtmlTable({"Stage", "Name", "Tasks", "Time", "Read", "Shuffled",
+                                      "Written", "Failed", "Computed again"},
+                                     rows)) +
+         HtmlHeading("Task by task") + FoldedIfLong(job, TaskTables(job));
+}
+
+Html Failures(const JobView& job) {
+  const Html attempts = FailedAttempts(job);
+  return attempts.empty() ? attempts : HtmlHeading("Failed attempts") + attempts;
 }
 
 Html Tasks(const JobView& job) {
   if (job.attempts.empty()) return {};
   Html note = "An attempt has its stage's colour; failed ones are red, killed ones grey.";
+  if (std::ranges::any_of(job.attempts,
+                          [&](const auto& one) { return job.Find(one.stage) == nullptr; })) {
+    note += " Those of stages that are not shown are pale blue.";
+  }
   if (job.detail.attempts_left_out > 0) {
-    note += Markup(" {} short or early ones are left out.", {job.detail.attempts_left_out});
+    note += Markup(" {} short or early ones are left out.",
+                   {GroupedText(job.detail.attempts_left_out)});
   }
   if (const int64_t shared = OwnCounter(job, counter::kSharedPartitions); shared > 0) {
-    note += Markup(" Tiny partitions that ran in another one's task: {}.", {shared});
+    note += Markup(" Tiny partitions that ran in another one's task: {}.", {GroupedText(shared)});
   }
-  return HtmlHeading("Tasks by worker") + TimeLine(job) + Note(note);
-}
-
-Html Failures(const JobView& job) {
-  Html rows;
-  size_t listed = 0;
-  for (const AttemptDetail& attempt : job.attempts) {
-    if (attempt.state != AttemptState::kFailed || ++listed > kFailuresListed) continue;
-    rows += HtmlRow({attempt.stage.value(), attempt.partition, attempt.host,
-                     Markup("<pre>{}</pre>", {attempt.message})});
-  }
-  if (rows.empty()) return {};
-  return HtmlHeading("Failed attempts") + HtmlTable({"Stage", "Partition", "Worker", "Why"}, rows);
+  return HtmlHeading("Tasks by worker") + TimeLine(job) + JobNote(note);
 }
 
 Html Partitions(const JobView& job) {
   Html out;
   for (const StageView* stage : NotableShuffles(job, kShufflesDrawn)) {
-    out += Markup(
-        "<h3>{}: {} in {} {}</h3>\n{}",
-        {ShuffleName(job, *stage), BytesText(stage->status->shuffle_bytes),
-         stage->detail.partitions, stage->detail.partitions == 1 ? "partition" : "partitions",
-         PartitionChart(*stage)});
+    out += Markup("<h3>{}: {} in {}</h3>\n{}",
+                  {ShuffleName(job, *stage), BytesText(stage->status->shuffle_bytes),
+                   CountOf(stage->detail.partitions, "partition"), PartitionChart(*stage)});
     Html rows;
     for (const HotKey& key : LastOf(stage->status->hot_keys, kMostRows)) {
       rows +=
@@ -136,47 +152,62 @@ Html Partitions(const JobView& job) {
   return out.empty() ? out : HtmlHeading("Partition sizes") + out;
 }
 
+// Returns the row of the RDDs that one line of the program has cached. Sizes are those of the last.
+Html CachedRow(const JobView& job, const std::vector<const CachedDetail*>& rounds) {
+  std::set<int> fillers;
+  std::set<int> readers;
+  int64_t recomputed = 0;
+  for (const CachedDetail* round : rounds) {
+    recomputed += round->recomputed;
+    const auto users = job.cache_users.find(round->id);
+    if (users == job.cache_users.end()) continue;
+    if (users->second.filler != nullptr) fillers.insert(users->second.filler->number());
+    for (const StageView* reader : users->second.readers) readers.insert(reader->number());
+  }
+  const CachedDetail& last = *rounds.back();
+  Html name = last.name;
+  if (rounds.size() > 1) name += Markup(" (the last of {})", {rounds.size()});
+  if (last.released && job.running()) name += " (released)";
+  return HtmlRow({name, NumberRanges({fillers.begin(), fillers.end()}),
+                  NumberRanges({readers.begin(), readers.end()}),
+                  GroupedText(last.held) + "/" + GroupedText(last.partitions),
+                  BytesCell(last.memory_bytes), BytesCell(last.disk_bytes),
+                  GroupedText(recomputed)});
+}
+
 Html Cached(const JobView& job) {
   const int64_t misses = OwnCounter(job, counter::kCacheMisses);
   if (job.detail.cached.empty() && misses == 0) return {};
+  std::map<std::string, std::vector<const CachedDetail*>> by_name;
+  for (const CachedDetail& node : LastOf(job.detail.cached, kMostRows))
+    by_name[node.name].push_back(&node);
   Html rows;
   for (const CachedDetail& node : LastOf(job.detail.cached, kMostRows)) {
-    rows += HtmlRow({node.name + (node.released && job.running() ? " (released)" : ""),
-                     Markup("{}/{}", {node.held, node.partitions}), BytesCell(node.memory_bytes),
-                     BytesCell(node.disk_bytes), node.recomputed});
+    if (const auto& rounds = by_name[node.name]; rounds.front() == &node)
+      rows += CachedRow(job, rounds);
   }
   return HtmlHeading("Cached partitions") +
-         HtmlTable({"RDD", "Cached", "In memory", "On disk", "Computed again"}, rows) +
-         Note(
-             Markup("Tasks found a partition in the cache {} times and had to compute it {} times.",
-                    {OwnCounter(job, counter::kCacheHits), misses}));
+         HtmlTable({"RDD", "Made in stage", "Feeds stages", "Cached", "In memory", "On disk",
+                    "Computed again"},
+                   rows) +
+         JobNote("Tasks found a partition in the cache " +
+                 CountOf(OwnCounter(job, counter::kCacheHits), "time") + " and had to compute it " +
+                 CountOf(misses, "time") + ".");
 }
 
-Html CounterTables(const JobView& job) {
-  Html out;
-  for (const auto& [group, counters] : job.status.counters.groups()) {
-    Html rows;
-    for (const auto& [name, value] : counters) rows += HtmlRow({name, value});
-    out += Markup("<h3>{}</h3>\n<div class=\"figures\">{}</div>", {group, HtmlTable({}, rows)});
-  }
-  return out.empty() ? out : HtmlHeading("Counters") + out;
+Html AllCounters(const JobView& job) {
+  if (job.status.counters.groups().empty()) return {};
+  return HtmlHeading("Counters") + CounterTables(job.status.counters);
 }
 
 }  // namespace
 
-Html StateHtml(ProgramState state) {
-  const char* const style = state == ProgramState::kSucceeded  ? "good"
-                            : state > ProgramState::kSucceeded ? "bad"
-                                                               : "";
-  return Markup("<b class=\"{}\">{}</b>", {style, ProgramStateName(state)});
-}
-
 std::string RenderJobPage(const ProgramStatus& status, const ProgramDetail& detail, int64_t now_ms,
                           const PageHeader& header) {
   const JobView job(status, detail, now_ms);
-  Html body;
+  Html body = JobPageStyle();
   for (const auto section :
-       {Summary, Findings, Graph, Tasks, Failures, Partitions, Cached, StageTable, CounterTables}) {
+       {Summary, Findings, Graph, Tasks, Failures, Partitions, Cached, StageTable, AllCounters}) {
     body += section(job);
   }
   return HtmlPage(header, status.name.empty() ? status.application_id : status.name, body,

@@ -14,7 +14,4 @@ namespace tusk::mapreduce {
 std::string RenderJobPage(const ProgramStatus& status, const ProgramDetail& detail, int64_t now_ms,
                           const PageHeader& header = {});
 
-// Returns the state's name in its colour.
-Html StateHtml(ProgramState state);
-
 }  // namespace tusk::mapreduce

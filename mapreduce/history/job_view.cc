@@ -1,5 +1,7 @@
 #include "mapreduce/history/job_view.h"
 
+#include "mapreduce/history/job_folding.h"
+
 namespace tusk::mapreduce {
 namespace {
 
@@ -27,12 +29,31 @@ JobView::JobView(const ProgramStatus& status, const ProgramDetail& detail, int64
     }
     view.detail.parents.resize(std::min(view.detail.parents.size(), kMostEntries));
     view.detail.partition_bytes.resize(std::min(view.detail.partition_bytes.size(), kMostEntries));
+    view.detail.operators.resize(std::min(view.detail.operators.size(), kMostEntries));
+    if (view.detail.operators.empty()) view.detail.operators.push_back({stage.name});
     if (stage.start_ms != 0) {
       view.seconds =
           SecondsBetween(stage.start_ms, stage.finish_ms != 0 ? stage.finish_ms : end_ms);
     }
     stages.push_back(std::move(view));
   }
+  actions = FoldActions(stages);
+  for (const StageView& stage : stages) {
+    for (const OperatorDetail& one : stage.detail.operators) {
+      if (one.cache == CacheUse::kNone) continue;
+      CacheUsers& users = cache_users[one.rdd];
+      if (one.cache == CacheUse::kReads) {
+        users.readers.push_back(&stage);
+      } else if (users.filler == nullptr && stage.begun()) {
+        users.filler = &stage;
+      }
+    }
+  }
+}
+
+const StageView* JobView::Find(StageId id) const {
+  const auto found = std::ranges::lower_bound(stages, id.value(), {}, &StageView::number);
+  return found != stages.end() && found->status->id == id ? &*found : nullptr;
 }
 
 const StageView* JobView::ReaderOf(const StageView& stage) const {

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <algorithm>
+#include <map>
 #include <span>
 #include <string>
 #include <vector>
@@ -29,24 +30,48 @@ struct StageView {
   StageDetail detail;
   int done = 0;
   double seconds = 0;
+  int fold = 0;  // It numbers the FoldedStages of all actions from 0.
 
+  bool begun() const { return status->start_ms != 0; }
   int number() const { return status->id.value(); }
   std::string Title() const {
     return "stage " + std::to_string(number()) + " (" + status->name + ")";
   }
 };
 
+// Stages that are alike, such as one step in all rounds of a loop (job_folding.h). It is not empty.
+using FoldedStages = std::vector<StageView*>;
+
+// Actions that are alike, or MapReduce jobs.
+struct FoldedAction {
+  std::string name;  // It is that of the first one. Older reports have none.
+  std::vector<int> numbers;
+  double seconds = 0;
+  std::vector<FoldedStages> stages;
+};
+
+// The stages that use one cached RDD.
+struct CacheUsers {
+  const StageView* filler = nullptr;  // The first one that has computed partitions of it, if known.
+  std::vector<const StageView*> readers;
+};
+
 struct JobView {
   JobView(const ProgramStatus& status, const ProgramDetail& detail, int64_t now_ms);
+  JobView(const JobView&) = delete;  // Its members point into `stages`.
 
   bool running() const { return status.state <= ProgramState::kRunning; }
+  // Returns null for a stage that is not shown.
+  const StageView* Find(StageId id) const;
   // Returns a stage that reads the shuffle of `stage`, or null.
   const StageView* ReaderOf(const StageView& stage) const;
 
   const ProgramStatus& status;
   const ProgramDetail& detail;
   std::span<const AttemptDetail> attempts;
-  std::vector<StageView> stages;
+  std::vector<StageView> stages;  // They are in the order of their ids.
+  std::vector<FoldedAction> actions;
+  std::map<LineageId, CacheUsers> cache_users;
   double seconds = 0;
 };
 

@@ -133,8 +133,11 @@ Dependency ContextService::ReadDependency(Message& request, int partitions) {
 
 StatusOr<Fields> ContextService::AddNode(Message& request) {
   LineageNode node;
-  node.name = request.Text();
-  node.where = request.Text();
+  node.calls.resize(request.Count());
+  for (OperatorCall& call : node.calls) call = {request.Text(), request.Text(), request.Int()};
+  if (node.calls.empty()) return InvalidArgumentError("a node needs the name of its operator");
+  node.name = node.calls.back().name;
+  node.where = node.calls.back().where;
   node.op = PythonOp(request.Text());
   node.partitions = request.Int();
   node.partitioner = request.Text();

@@ -263,11 +263,13 @@ class Rdd {
   // Kept after it was computed the first time: in memory, in disk mode on the runners' disks.
   [[nodiscard("only the result is cached: auto kept = rdd.Cache();")]]
   Rdd<Owned<T>> Cache(Where where = Where::current()) const {
+    const rdd::ShownAs shown("Cache");
     return Persist(mapreduce::StorageLevel::MemoryOnly(), where);
   }
   [[nodiscard("only the result is cached: auto kept = rdd.Persist(level);")]]
   Rdd<Owned<T>> Persist(mapreduce::StorageLevel level, Where where = Where::current()) const {
     static_assert(Serializable<Owned<T>>, "Cache: give the record type a Codec");
+    const rdd::ShownAs shown("Persist");
     if constexpr (std::is_same_v<T, Owned<T>>) {
       return Rdd<T>(rdd::AddNarrow(node_, mapreduce::DescriptorOf<rdd::CacheOp<T>>(),
                                    Encoded(level.serialized), where,

@@ -15,6 +15,7 @@ namespace tusk::rdd {
 namespace {
 
 thread_local TaskContext* current_task = nullptr;
+thread_local const char* shown_as = nullptr;
 
 // A shuffle's sort buffer has 24 bits for the partition.
 constexpr int64_t kMostPartitions = 1 << 24;
@@ -42,6 +43,14 @@ Status UserError(const char* kind, const std::string& where, int partition, int6
   return AbortedError(std::string(kind) + " at " + where + ", partition " +
                       std::to_string(partition) + ", record " + std::to_string(record) + ": " +
                       what);
+}
+
+ShownAs::ShownAs(const char* name) : outer_(shown_as) {
+  if (outer_ == nullptr) shown_as = name;
+}
+
+ShownAs::~ShownAs() {
+  shown_as = outer_;
 }
 
 std::string PlaceOf(const Where& where) {
@@ -73,6 +82,8 @@ NodeHandle AddNode(mapreduce::Engine& engine, mapreduce::LineageNode node, const
                    std::shared_ptr<const Partitioner> partitioner) {
   const int partitions = node.partitions;
   node.where = PlaceOf(where);
+  node.calls = {
+      {shown_as != nullptr ? shown_as : node.name, node.where, static_cast<int>(where.column())}};
   if (partitioner != nullptr) node.partitioner = partitioner->name;
   const auto id = engine.AddNode(std::move(node));
   if (!id.ok()) return Failed(id.status());
@@ -113,7 +124,7 @@ StatusOr<mapreduce::JobResult> RunAction(const NodeHandle& node,
   if (!node.error.ok()) return AtPlace(node.error, action, where);
   mapreduce::JobRequest request;
   request.partitions = std::move(partitions);
-  request.name = std::string(action) + " at " + PlaceOf(where);
+  request.name = std::string(shown_as != nullptr ? shown_as : action) + " at " + PlaceOf(where);
   request.node = node.id;
   request.sink = {sink, std::move(bound)};
   if (!output_directory.empty()) {

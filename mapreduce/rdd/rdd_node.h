@@ -38,6 +38,20 @@ struct EncodedInput {
   mapreduce::OpSpec encoder;
 };
 
+// An operator that is made of other operators begins with one of these, so that the job's page
+// shows the name that the program wrote. While it lives, the nodes and actions of this thread go by
+// `name`, which is a literal. If several are alive, the outermost one counts.
+class TUSK_EXPORT ShownAs {
+ public:
+  explicit ShownAs(const char* name);
+  ~ShownAs();
+  ShownAs(const ShownAs&) = delete;
+  ShownAs& operator=(const ShownAs&) = delete;
+
+ private:
+  const char* const outer_;
+};
+
 TUSK_EXPORT std::string PlaceOf(const Where& where);  // "job.cc:42"
 
 // Puts "Zip at job.cc:42" before an error's message.

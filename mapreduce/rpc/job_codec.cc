@@ -1,5 +1,7 @@
 #include "mapreduce/rpc/job_codec.h"
 
+#include <algorithm>
+
 #include "proto/tusk/job.pb.h"
 
 namespace tusk::mapreduce {
@@ -140,7 +142,15 @@ StatusOr<ProgramStatus> StatusFromProto(const proto::ProgramStatusProto& in) {
 void DetailToProto(const StageDetail& in, proto::ProgramDetailProto::Stage* out) {
   out->set_id(in.id.value());
   for (const StageId parent : in.parents) out->add_parents(parent.value());
-  out->set_operators(in.operators);
+  for (const OperatorDetail& one : in.operators) {
+    auto* const added = out->add_operators();
+    added->set_name(one.name);
+    added->set_where(one.where);
+    added->set_cache(static_cast<uint32_t>(one.cache));
+    added->set_rdd(one.rdd.value());
+    added->set_begins_branch(one.begins_branch);
+  }
+  out->set_action(in.action);
   out->set_input_bytes(in.input_bytes);
   out->set_output_bytes(in.output_bytes);
   out->set_succeeded(in.succeeded);
@@ -152,11 +162,32 @@ void DetailToProto(const StageDetail& in, proto::ProgramDetailProto::Stage* out)
   out->mutable_partition_bytes()->Assign(in.partition_bytes.begin(), in.partition_bytes.end());
 }
 
+// Reads the operators of an older report: "TextFile /in, Map at job.cc:12".
+std::vector<OperatorDetail> OperatorsInText(std::string_view text) {
+  constexpr std::string_view kAt = " at ";
+  std::vector<OperatorDetail> operators;
+  while (!text.empty()) {
+    const std::string_view one = text.substr(0, text.find(", "));
+    text.remove_prefix(std::min(text.size(), one.size() + 2));
+    const size_t at = one.rfind(kAt);
+    operators.push_back({std::string(one.substr(0, at))});
+    if (at != std::string_view::npos) operators.back().where = one.substr(at + kAt.size());
+  }
+  return operators;
+}
+
 StageDetail DetailFromProto(const proto::ProgramDetailProto::Stage& in) {
   StageDetail out;
   out.id = StageId(in.id());
   for (const int parent : in.parents()) out.parents.emplace_back(parent);
-  out.operators = in.operators();
+  out.operators = OperatorsInText(in.operators_text());
+  for (const auto& one : in.operators()) {
+    const bool known = one.cache() <= static_cast<uint32_t>(CacheUse::kReads);
+    out.operators.push_back({one.name(), one.where(),
+                             known ? static_cast<CacheUse>(one.cache()) : CacheUse::kNone,
+                             LineageId(one.rdd()), one.begins_branch()});
+  }
+  out.action = in.action();
   out.input_bytes = in.input_bytes();
   out.output_bytes = in.output_bytes();
   out.succeeded = in.succeeded();
@@ -178,6 +209,10 @@ void DetailToProto(const AttemptDetail& in, proto::ProgramDetailProto::Attempt* 
   out->set_run_ms(in.run_ms);
   out->set_speculative(in.speculative);
   out->set_message(in.message);
+  out->set_number(in.number);
+  out->set_read_bytes(in.read_bytes);
+  out->set_written_bytes(in.written_bytes);
+  if (!in.log_url.empty()) out->set_log_url(in.log_url);
 }
 
 void DetailToProto(const CachedDetail& in, proto::ProgramDetailProto::Cached* out) {
@@ -188,6 +223,7 @@ void DetailToProto(const CachedDetail& in, proto::ProgramDetailProto::Cached* ou
   out->set_disk_bytes(in.disk_bytes);
   out->set_recomputed(in.recomputed);
   out->set_released(in.released);
+  out->set_id(in.id.value());
 }
 
 void DetailToProto(const ProgramDetail& in, proto::ProgramDetailProto* out) {
@@ -207,11 +243,12 @@ ProgramDetail DetailFromProto(const proto::ProgramDetailProto& in) {
     if (one.state() > static_cast<uint32_t>(AttemptState::kKilled)) continue;
     out.attempts.push_back({StageId(one.stage()), one.partition(), one.host(), one.start_ms(),
                             one.run_ms(), static_cast<AttemptState>(one.state()), one.speculative(),
-                            one.message()});
+                            one.message(), one.number(), one.read_bytes(), one.written_bytes(),
+                            one.log_url()});
   }
   for (const auto& one : in.cached()) {
     out.cached.push_back({one.name(), one.partitions(), one.held(), one.memory_bytes(),
-                          one.disk_bytes(), one.recomputed(), one.released()});
+                          one.disk_bytes(), one.recomputed(), one.released(), LineageId(one.id())});
   }
   return out;
 }

@@ -120,5 +120,15 @@ TEST_F(JobServiceTest, NobodyIsHeldOnceTheProgramIsOver) {
   EXPECT_EQ(news.output, "");
 }
 
+TEST(JobReportTest, TheOperatorsOfAnOlderReportAreReadFromItsText) {
+  proto::ProgramReportProto older;
+  older.mutable_detail()->add_stages()->set_operators_text("TextFile /in, Join at job.cc:12");
+  ASSERT_OK_AND_ASSIGN(const ProgramReport report, DecodeReport(older.SerializeAsString()));
+  const std::vector<OperatorDetail>& operators = report.detail.stages.at(0).operators;
+  ASSERT_EQ(operators.size(), 2u);
+  EXPECT_EQ(operators[0].name + "|" + operators[0].where, "TextFile /in|");
+  EXPECT_EQ(operators[1].name + "|" + operators[1].where, "Join|job.cc:12");
+}
+
 }  // namespace
 }  // namespace tusk::mapreduce

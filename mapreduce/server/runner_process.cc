@@ -56,6 +56,33 @@ void SpreadOver(const LocalDirectories& disks, ShuffleServiceOptions* options) {
 }
 
 // The parts of one runner; nothing here is ever destroyed: the process ends by ExitAtOnce.
+// Passes messages on to the driver, and first writes why an attempt has failed to stderr. That is
+// the log to which the job's page links, and it already holds what the attempt has printed there.
+class FailureLoggingOutlet final : public DriverOutlet {
+ public:
+  explicit FailureLoggingOutlet(DriverOutlet* driver) : driver_(driver) {}
+
+  void Send(ToDriver message) override {
+    LogIfFailure(message);
+    driver_->Send(std::move(message));
+  }
+  void SendTogether(std::vector<ToDriver> messages) override {
+    for (const ToDriver& message : messages) LogIfFailure(message);
+    driver_->SendTogether(std::move(messages));
+  }
+
+ private:
+  static void LogIfFailure(const ToDriver& message) {
+    const auto* outcome = std::get_if<TaskOutcome>(&message);
+    if (outcome == nullptr) return;
+    if (outcome->end != TaskEnd::kFailed && outcome->end != TaskEnd::kFetchFailed) return;
+    std::fprintf(stderr, "%s failed: %s\n", outcome->id.ToString().c_str(),
+                 outcome->message.c_str());
+  }
+
+  DriverOutlet* const driver_;
+};
+
 class RunnerProcess {
  public:
   explicit RunnerProcess(ContainerEnvironment environment) : environment_(std::move(environment)) {}
@@ -92,6 +119,7 @@ class RunnerProcess {
   std::unique_ptr<ThreadPool> link_threads_;
   std::unique_ptr<RealTimer> timer_;
   std::unique_ptr<DriverLink> link_;
+  std::unique_ptr<FailureLoggingOutlet> outlet_;
   std::unique_ptr<TaskRunner> runner_;
   std::vector<CodeModule> modules_;
   Notification gone_;
@@ -179,6 +207,7 @@ Status RunnerProcess::Start() {
   link.caller = name_;
   link.secret = environment_.secret;
   ASSIGN_OR_RETURN(link_, DriverLink::Create(link, Clock::Real(), link_threads_.get()));
+  outlet_ = std::make_unique<FailureLoggingOutlet>(link_.get());
 
   TaskRunnerOptions options;
   options.application_id = environment_.application().ToString();
@@ -191,7 +220,7 @@ Status RunnerProcess::Start() {
   parts.ledger = ledger_.get();
   parts.blocks = blocks_.get();
   parts.committer = committer_.get();
-  parts.driver = link_.get();
+  parts.driver = outlet_.get();
   parts.executor = tasks_.get();
   parts.upkeep = upkeep_.get();
   parts.clock = Clock::Real();

@@ -11,7 +11,7 @@ browse_whole() { page=$(browse "$1") && [[ $page == *"<h2>Counters"* ]]; }
 expect_diagnosis() {  # PAGE STATE
   local part
   for part in "$2" "the hot key is" "&lt;i&gt;guest&lt;/i&gt;" "Use SaltedJoin" "The slowest part is" \
-    'class="edge bad"' 'aria-label="time line"' 'aria-label="partition sizes"' "Cached partitions"; do
+    'class="shuffle skewed"' 'aria-label="time line"' 'aria-label="partition sizes"' "Cached partitions"; do
     expect_contains "$1" "$part"
   done
   [[ $1 != *"<i>"* && $1 != *"<script"* && $1 != *"src="* ]] || fail "foreign markup in: $1"

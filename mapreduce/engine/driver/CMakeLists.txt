@@ -11,6 +11,7 @@ tusk_library(
        shuffle_skew.cc
        dag_scheduler.cc
        stage_status.cc
+       stage_operators.cc
        barrier_stages.cc
        task_scheduler.cc
        map_outputs.cc

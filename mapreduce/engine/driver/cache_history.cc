@@ -27,7 +27,10 @@ void CacheHistory::Apply(const LineageNode& of, RunnerId runner, const CachedCha
   }
   Node& node = nodes_[of.id];
   if (node.holders.empty()) {
-    node.detail = {of.where.empty() ? of.name : of.name + " at " + of.where, of.partitions};
+    const std::string& name = of.calls.empty() ? of.name : of.calls.back().name;
+    node.detail = {.name = of.where.empty() ? name : name + " at " + of.where,
+                   .partitions = of.partitions,
+                   .id = of.id};
   }
   const auto [copies, first_time] = node.holders.try_emplace(change.partition);
   // A holder also reports when it has moved a partition to its disk.

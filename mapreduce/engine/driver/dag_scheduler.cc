@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/check.h"
+#include "mapreduce/engine/driver/stage_operators.h"
 
 namespace tusk::mapreduce {
 namespace {
@@ -45,11 +46,10 @@ StatusOr<StageId> DagScheduler::MakeStage(LineageId last, const OpSpec& sink) {
   stage.barrier = std::ranges::any_of(
       plan.nodes, [&](const StageNode& node) { return lineage_->Find(node.id)->barrier; });
   stage.detail.id = id;
-  for (const ShuffleId shuffle : stage.reads)
-    stage.detail.parents.push_back(map_stages_.at(shuffle));
   stage.report.id = id;
   stage.report.name = plan.name;
   stage.plan = std::make_shared<const StagePlan>(std::move(plan));
+  DescribeWork(stage);
   return id;
 }
 
@@ -98,6 +98,7 @@ Status DagScheduler::Submit(JobNumber number, const JobRequest& request,
   tasks_ += static_cast<int64_t>(stage.tasks.size());
   stage.plan = std::make_shared<const StagePlan>(std::move(plan));
   stage.job = number;
+  stage.detail.action = NameInReport(request.name);
   stage.report.tasks = static_cast<int>(stage.tasks.size());
   job.stage = id;
   job.start_ms = now_ms;
@@ -303,6 +304,7 @@ void DagScheduler::Announce(StageId id, StageState& stage, JobNumber job, int64_
   active_.insert(id);
   if (stage.announced) return;
   stage.announced = true;
+  DescribeWork(stage);
   changes->new_stages.emplace_back(id, job);
   if (stage.report.start_ms == 0) stage.report.start_ms = now_ms;
 }

@@ -248,6 +248,9 @@ class DagScheduler {
   void Count(StageId id, StageState& stage, std::string_view name, int64_t amount = 1,
              std::string_view group = counter::kJobGroup);
   StageStatus StatusOf(const StageState& stage) const;
+  // Notes which operators the stage runs and which shuffles it reads. Both depend on what is cached,
+  // so it is called when the stage is made and again when it begins.
+  void DescribeWork(StageState& stage) const;
   StageDetail DetailOf(const StageState& stage) const;
   // Returns a map stage's partition sizes. They stay known when its outputs have gone.
   const std::vector<int64_t>& ShownBytes(const StageState& stage) const;

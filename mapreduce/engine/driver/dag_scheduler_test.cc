@@ -244,5 +244,29 @@ TEST(LineageTest, WhatNobodyHoldsAnyMoreGoesWithItsParents) {
   EXPECT_EQ(lineage.Find(source), nullptr);
 }
 
+TEST_F(DagSchedulerTest, TheDetailOfALongLoopOverALongChainIsBounded) {
+  LineageId last = AddSource(1);
+  for (int step = 1; step <= 100; ++step) {
+    last = Add({.op = {DescriptorOf<NothingOp>(), ""},
+                .partitions = 1,
+                .parents = {NarrowDependency{.parent = last}},
+                .calls = {{std::string(1000, 'x'), "job.cc:" + std::to_string(step)}}});
+  }
+  for (int round = 0; round < 250; ++round) {
+    Submit(last);
+    RunAll();
+  }
+  ProgramStatus status;
+  ProgramDetail detail;
+  dag_.FillStages(&status);
+  dag_.FillDetail(status.stages, &detail);
+  ASSERT_EQ(detail.stages.size(), 200u);
+  const std::vector<OperatorDetail>& operators = detail.stages.back().operators;
+  ASSERT_EQ(operators.size(), 25u);
+  EXPECT_EQ(operators[12].name, "(77 more)");
+  EXPECT_EQ(operators.back().where, "job.cc:100");
+  EXPECT_LT(operators.back().name.size(), 200u);
+}
+
 }  // namespace
 }  // namespace tusk::mapreduce

@@ -318,15 +318,17 @@ void Driver::LaunchLocked(const Assignment& assignment) {
   runner.outbox.emplace_back(std::move(spec));
 }
 
-void Driver::ExpectRunner(const std::string& container, const std::string& host) {
+void Driver::ExpectRunner(const std::string& container, const std::string& host,
+                          std::string log_url) {
   MutexLock lock(mu_);
-  if (expected_.emplace(container, host).second) tasks_.Expect(host);
+  if (expected_.emplace(container, ExpectedRunner{host, std::move(log_url)}).second)
+    tasks_.Expect(host);
 }
 
 void Driver::NotExpectedLocked(const std::string& container) {
   const auto it = expected_.find(container);
   if (it == expected_.end()) return;
-  tasks_.ForgetExpected(it->second);
+  tasks_.ForgetExpected(it->second.host);
   expected_.erase(it);
 }
 
@@ -384,6 +386,8 @@ StatusOr<RunnerId> Driver::Admit(const RunnerHello& hello, std::shared_ptr<Runne
   MutexLock lock(mu_);
   if (refusal.ok()) refusal = stopped_;
   if (refusal.ok() && hello.slots < 1) refusal = InvalidArgumentError("a runner without slots");
+  const auto expected = expected_.find(hello.container);
+  std::string log_url = expected != expected_.end() ? expected->second.log_url : "";
   NotExpectedLocked(hello.container);
   if (!refusal.ok()) {
     outlet->Send(RunnerWelcome{RunnerId(), refusal.message(), {}});
@@ -393,6 +397,7 @@ StatusOr<RunnerId> Driver::Admit(const RunnerHello& hello, std::shared_ptr<Runne
   outlet->Send(RunnerWelcome{id, "", options_.options});
   RunnerState& runner = runners_[id];
   runner.hello = hello;
+  runner.log_url = std::move(log_url);
   runner.outlet = std::move(outlet);
   runner.last_heard = clock_->Now();
   runner.idle_since = runner.last_heard;
@@ -464,7 +469,7 @@ void Driver::EndedLocked(RunnerId id, RunnerState& runner, TaskOutcome outcome) 
   const bool succeeded = outcome.end == TaskEnd::kSucceeded;
   if (outcome.end != TaskEnd::kNotBegun) {
     TallyLocked(runner.hello.host, outcome);
-    ended_attempts_.Add(DetailOf(runner, ended->attempt, StateAfter(outcome.end), outcome.message));
+    LogEndLocked(runner, ended->attempt, StateAfter(outcome.end), outcome);
   }
   if (succeeded && ended->attempt.slot != outcome.id.serial) {
     dag_.CountOwn(outcome.id.stage, counter::kSharedPartitions);

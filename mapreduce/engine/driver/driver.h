@@ -83,7 +83,9 @@ class Driver final : public Engine {
   int64_t millis_left() const override EXCLUDES(mu_);
 
   // A runner was asked for and will come to `host`: tasks with data there wait for it a little.
-  void ExpectRunner(const std::string& container, const std::string& host) EXCLUDES(mu_);
+  // The page links the attempts that fail there to `log_url`.
+  void ExpectRunner(const std::string& container, const std::string& host, std::string log_url)
+      EXCLUDES(mu_);
   void RunnerWillNotCome(const std::string& container) EXCLUDES(mu_);
   // How many tasks can run at a time once all runners are there that were asked for.
   void ExpectSlots(int slots) EXCLUDES(mu_);
@@ -127,6 +129,7 @@ class Driver final : public Engine {
  private:
   struct RunnerState {
     RunnerHello hello;
+    std::string log_url;  // It is empty if the runner has no container.
     std::shared_ptr<RunnerOutlet> outlet;
     TimePoint last_heard;
     TimePoint idle_since;
@@ -137,6 +140,10 @@ class Driver final : public Engine {
     std::set<StageId> plans;       // that it has
     std::vector<ToRunner> outbox;  // goes with the next message, as one parcel
     RunnerStatus status;
+  };
+  struct ExpectedRunner {
+    std::string host;
+    std::string log_url;
   };
   struct Waiter {
     bool over = false;
@@ -154,7 +161,9 @@ class Driver final : public Engine {
   std::vector<int> TakeFollowersLocked(const Assignment& first) REQUIRES(mu_);
   void TakeBackFollowersLocked() REQUIRES(mu_);
   void SpeculateLocked() REQUIRES(mu_);
-  // These three are in driver_status.cc.
+  // These four are in driver_status.cc.
+  void LogEndLocked(const RunnerState& runner, const RunningAttempt& attempt, AttemptState state,
+                    const TaskOutcome& outcome) REQUIRES(mu_);
   AttemptDetail DetailOf(const RunnerState& runner, const RunningAttempt& attempt,
                          AttemptState state, const std::string& message = "") const;
   void LeaveOutFollowersLocked(std::vector<StageStatus>* stages) const REQUIRES(mu_);
@@ -207,7 +216,7 @@ class Driver final : public Engine {
   DagScheduler dag_ GUARDED_BY(mu_);
   TaskScheduler tasks_ GUARDED_BY(mu_);
   std::map<RunnerId, RunnerState> runners_ GUARDED_BY(mu_);
-  std::map<std::string, std::string> expected_ GUARDED_BY(mu_);  // container -> host
+  std::map<std::string, ExpectedRunner> expected_ GUARDED_BY(mu_);  // by container
   std::map<JobNumber, Waiter*> waiters_ GUARDED_BY(mu_);
   std::map<BroadcastId, std::shared_ptr<const std::string>> broadcasts_ GUARDED_BY(mu_);
   Status stopped_ GUARDED_BY(mu_);  // not ok: no job begins any more

@@ -37,14 +37,29 @@ void Driver::SetPageUrl(std::string url) {
 AttemptDetail Driver::DetailOf(const RunnerState& runner, const RunningAttempt& attempt,
                                AttemptState state, const std::string& message) const {
   const int64_t run_ms = attempt.begun ? ToMillis(clock_->Now() - *attempt.begun) : 0;
-  return {attempt.id.stage,
-          attempt.id.partition,
-          runner.hello.host,
-          clock_->WallMillis() - run_ms,
-          run_ms,
-          state,
-          attempt.speculative,
-          message};
+  return {.stage = attempt.id.stage,
+          .partition = attempt.id.partition,
+          .host = runner.hello.host,
+          .start_ms = clock_->WallMillis() - run_ms,
+          .run_ms = run_ms,
+          .state = state,
+          .speculative = attempt.speculative,
+          .message = message,
+          .number = attempt.id.attempt,
+          .log_url = state == AttemptState::kFailed ? runner.log_url : ""};
+}
+
+void Driver::LogEndLocked(const RunnerState& runner, const RunningAttempt& attempt,
+                          AttemptState state, const TaskOutcome& outcome) {
+  using namespace counter;
+  AttemptDetail detail = DetailOf(runner, attempt, state, outcome.message);
+  const Counters& counters = outcome.counters;
+  detail.read_bytes = counters.Get(kFileSystemGroup, kHdfsBytesRead) +
+                      counters.Get(kTuskGroup, kShuffleLocalBytes) +
+                      counters.Get(kTuskGroup, kShuffleRemoteBytes);
+  detail.written_bytes = counters.Get(kFileSystemGroup, kHdfsBytesWritten) +
+                         counters.Get(kTuskGroup, kShuffleBytesWritten);
+  ended_attempts_.Add(std::move(detail));
 }
 
 // To the DAG scheduler a follower runs from the moment it is handed out.

@@ -219,7 +219,7 @@ TEST_F(SlotUseTest, ACachedPartitionThatComesBackCountsAsComputedAgain) {
   driver_->Unpersist(reduce_);
   ProgramDetail detail;
   driver_->Snapshot(&detail);
-  EXPECT_THAT(detail.cached.at(0), testing::FieldsAre("", 2, 1, 0, 7, 1, true));
+  EXPECT_THAT(detail.cached.at(0), testing::FieldsAre("", 2, 1, 0, 7, 1, true, reduce_));
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include "mapreduce/engine/driver/attempt_log.h"
 #include "mapreduce/engine/driver/dag_scheduler.h"
+#include "mapreduce/engine/driver/stage_operators.h"
 
 namespace tusk::mapreduce {
 namespace {
@@ -11,20 +12,6 @@ namespace {
 using Phase = TaskState::Phase;
 
 constexpr size_t kPartitionsShown = 256;  // of a shuffle: followers hear of it many times a second
-constexpr size_t kLongestOperators = 300;
-
-std::string OperatorsOf(const StagePlan& plan) {
-  std::vector<const StageNode*> nodes;
-  for (const StageNode& node : plan.nodes) nodes.push_back(&node);
-  std::ranges::sort(nodes, {}, &StageNode::id);
-  std::string text;
-  for (const StageNode* node : nodes) {
-    if (text.size() > kLongestOperators) return text + ", ...";
-    text += (text.empty() ? "" : ", ") + node->name;
-    if (!node->where.empty()) text += " at " + node->where;
-  }
-  return text;
-}
 
 }  // namespace
 
@@ -87,9 +74,16 @@ void DagScheduler::JudgeSkew(StageState& stage) const {
   stage.detail.key_to_blame = verdict.key_to_blame;
 }
 
+void DagScheduler::DescribeWork(StageState& stage) const {
+  stage.detail.operators = OperatorsOfStage(*lineage_, cache_, stage.plan->last);
+  stage.detail.parents.clear();
+  for (const ShuffleId shuffle : NeededShuffles(stage)) {
+    stage.detail.parents.push_back(map_stages_.at(shuffle));
+  }
+}
+
 StageDetail DagScheduler::DetailOf(const StageState& stage) const {
   StageDetail detail = stage.detail;
-  detail.operators = OperatorsOf(*stage.plan);
   const Counters& counters = stage.report.counters;
   detail.input_bytes = counters.Get(counter::kFileSystemGroup, counter::kHdfsBytesRead);
   detail.output_bytes = counters.Get(counter::kFileSystemGroup, counter::kHdfsBytesWritten);

@@ -48,6 +48,16 @@ struct PartitionInput {
   int64_t length = 0;              // bytes to read, for progress and messages; 0: unknown
 };
 
+// An operator as the program wrote it. One call may add several nodes, and one node may do the work
+// of several calls.
+struct OperatorCall {
+  std::string name;
+  std::string where;  // "job.cc:42", or empty
+  int column = 0;     // Any number that differs between two calls in one line.
+
+  bool operator==(const OperatorCall&) const = default;
+};
+
 struct LineageNode {
   LineageId id;  // set by Lineage::Add
   OpSpec op;
@@ -65,6 +75,9 @@ struct LineageNode {
   bool barrier = false;
   // If not empty, it names for each partition the runner that its task waits for.
   std::vector<RunnerId> runners;
+  // What the job's page shows for this node, in the order in which records pass. If it is empty,
+  // the page shows `name` and `where`.
+  std::vector<OperatorCall> calls;
 };
 
 // Threads: thread-safe.

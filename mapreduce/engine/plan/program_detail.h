@@ -21,14 +21,33 @@ struct AttemptDetail {
   int64_t run_ms = 0;
   AttemptState state = AttemptState::kRunning;
   bool speculative = false;
-  std::string message;  // The beginning of why it failed.
+  std::string message;     // The beginning of why it failed.
+  int number = 0;          // It counts the attempts of one task from 0.
+  int64_t read_bytes = 0;  // These two count files and shuffles.
+  int64_t written_bytes = 0;
+  std::string log_url;  // Only a failed attempt on a cluster has one.
+};
+
+// Reports store these numbers.
+enum class CacheUse : uint8_t { kNone = 0, kFills = 1, kReads = 2 };
+
+// An operator of a stage, as the program wrote it.
+struct OperatorDetail {
+  std::string name;
+  std::string where;  // "job.cc:12", or empty
+  // kReads: all partitions were cached when the stage began, so the operators that had made them
+  // did not run, and are not listed.
+  CacheUse cache = CacheUse::kNone;
+  LineageId rdd;               // Unless `cache` is kNone, this is the CachedDetail::id.
+  bool begins_branch = false;  // It does not take the records of the operator before it.
 };
 
 struct StageDetail {
   StageId id;
-  std::vector<StageId> parents;  // The stages whose shuffles it reads.
-  std::string operators;         // "TextFile /in, Map at job.cc:12"
-  int64_t input_bytes = 0;       // These two count the bytes of files.
+  std::vector<StageId> parents;           // The stages whose shuffles it reads.
+  std::vector<OperatorDetail> operators;  // In the order in which records pass them.
+  std::string action;  // The last stage of a job has the job's name here: "Count at job.cc:12".
+  int64_t input_bytes = 0;  // These two count the bytes of files.
   int64_t output_bytes = 0;
   int succeeded = 0;  // This many attempts have succeeded, and took `busy_ms` together.
   int64_t busy_ms = 0;
@@ -50,6 +69,7 @@ struct CachedDetail {
   int64_t disk_bytes = 0;
   int recomputed = 0;     // How often a partition was cached that had been cached before.
   bool released = false;  // The program has let go of it; the figures are the last ones before.
+  LineageId id;
 };
 
 struct ProgramDetail {

@@ -72,7 +72,7 @@ TEST_F(JobHistoryTest, APageNamesTheSlowestPartitionAndACureInTheProgramsLanguag
 
   report.detail.python = false;
   report.detail.stages[1].parents = {StageId(1)};
-  report.detail.stages[1].operators = "LeftOuterJoin at a.cc:1";
+  report.detail.stages[1].operators = {{"LeftOuterJoin", "a.cc:1"}};
   report.detail.attempts.push_back({StageId(2), 1, "w2", 2000, 7900, AttemptState::kKilled});
   const auto page = [&] { return RenderJobPage(report.status, report.detail, 0); };
   EXPECT_THAT(page(), Not(AnyOf(HasSubstr("SaltedJoin"), HasSubstr("alone"))));

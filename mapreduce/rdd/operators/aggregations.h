@@ -168,6 +168,7 @@ auto FoldByKey(const Rdd<std::pair<K, V>>& pairs, Bound<S...> bound, const Owned
   // The zero has been converted to the type of the values, so these are what the user must change.
   TUSK_CHECK_FUNCTION(F, "FoldByKey");
   if constexpr (rdd::Reduces<F, V, S...>) {
+    const rdd::ShownAs shown("FoldByKey");
     return tusk::AggregateByKey(pairs, std::move(bound), zero, f, f, to, where);
   } else {
     return Rdd<Owned<std::pair<K, V>>>();
@@ -189,6 +190,7 @@ using CountsOf =
 template <class K, class V>
 StatusOr<CountsOf<Owned<K>>> CountByKey(const Rdd<std::pair<K, V>>& pairs,
                                         Where where = Where::current()) {
+  const rdd::ShownAs shown("CountByKey");
   const auto count = [](int64_t& sum, const V&) { ++sum; };
   ASSIGN_OR_RETURN(
       const auto counts,
@@ -198,6 +200,7 @@ StatusOr<CountsOf<Owned<K>>> CountByKey(const Rdd<std::pair<K, V>>& pairs,
 
 template <class T>
 StatusOr<CountsOf<Owned<T>>> CountByValue(const Rdd<T>& records, Where where = Where::current()) {
+  const rdd::ShownAs shown("CountByValue");
   return tusk::CountByKey(
       records.Map([](const T& record) { return std::pair(record, true); }, where), where);
 }
@@ -216,6 +219,7 @@ StatusOr<A> TreeAggregate(const Rdd<T>& records, Bound<S...> bound, A zero, Add,
         "Depth must be greater than or equal to 1 but got " + std::to_string(depth) + ".");
   }
   if constexpr (Serializable<A> && rdd::Folds<rdd::SumType::kOfZero, Add, Merge, A, T, S...>) {
+    const rdd::ShownAs shown("TreeAggregate");
     using Rule = rdd::AggregateRule<A, Add, Merge, S...>;
     const std::string bytes = rdd::BoundFunction(bound.values, where) + Encoded(zero);
     const Rdd<std::pair<int, A>> partial(rdd::AddNarrow(
@@ -241,6 +245,7 @@ template <class T, class F>
 StatusOr<Owned<T>> TreeReduce(const Rdd<T>& records, F, int depth = 2,
                               Where where = Where::current()) {
   TUSK_CHECK_FUNCTION(F, "TreeReduce");
+  const rdd::ShownAs shown("TreeReduce");
   using Sum = std::optional<Owned<T>>;
   if constexpr (rdd::Reduces<F, T>) {
     const auto add = [](Sum& sum, const auto& record) {

@@ -41,6 +41,7 @@ Rdd<T> Union(const Rdd<T>& a, const Rdd<T>& b, Where where = Where::current()) {
 template <class A, class B>
   requires(!std::is_same_v<A, B> && std::is_same_v<Owned<A>, Owned<B>>)
 Rdd<Owned<A>> Union(const Rdd<A>& a, const Rdd<B>& b, Where where = Where::current()) {
+  const rdd::ShownAs shown("Union");
   const auto own = [](const auto& record) { return Owned<A>(record); };
   return tusk::Union(a.Map(own, where), b.Map(own, where), where);
 }

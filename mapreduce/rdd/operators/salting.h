@@ -37,6 +37,7 @@ auto SaltedReduceByKey(const Rdd<std::pair<K, V>>& pairs, Bound<S...> bound, F f
   using Result = Owned<std::pair<K, V>>;
   if (salts < 1) return Rdd<Result>(rdd::TooFewSalts("SaltedReduceByKey", where));
   // All records of a map task get the same salt, so that they still combine there.
+  const rdd::ShownAs shown("SaltedReduceByKey");
   const auto salt = [](int count, rdd::Position at, const auto& pair, auto& out) {
     out.Emit({{pair.first, at.partition % count}, pair.second});
   };
@@ -61,6 +62,7 @@ auto SaltedJoin(const Rdd<std::pair<K, V>>& skewed, const Rdd<std::pair<K2, W>>&
   using Result = Owned<std::pair<K, std::pair<V, W>>>;
   if (salts < 1) return Rdd<Result>(rdd::TooFewSalts("SaltedJoin", where));
   if (partitions <= 0) partitions = std::max(1, skewed.partitions());
+  const rdd::ShownAs shown("SaltedJoin");
   const auto hot = rdd::FindHotKeys("SaltedJoin", rdd::AsPairs(skewed), partitions, where);
   if (!hot.ok()) return Rdd<Result>(rdd::Failed(hot.status()));
   const auto bound = Bind(rdd::Salts{*hot, salts});

@@ -53,15 +53,18 @@ Rdd<double> AsDoubles(const Rdd<T>& numbers, const Where& where) {
 
 template <class T>
 StatusOr<StatCounter> Stats(const Rdd<T>& numbers, Where where = Where::current()) {
+  const rdd::ShownAs shown("Stats");
   return Stats(rdd::AsDoubles(numbers, where), where);
 }
 template <class T>
 StatusOr<Buckets> Histogram(const Rdd<T>& numbers, int buckets, Where where = Where::current()) {
+  const rdd::ShownAs shown("Histogram");
   return Histogram(rdd::AsDoubles(numbers, where), buckets, where);
 }
 template <class T>
 StatusOr<Buckets> Histogram(const Rdd<T>& numbers, const std::vector<double>& edges,
                             Where where = Where::current()) {
+  const rdd::ShownAs shown("Histogram");
   return Histogram(rdd::AsDoubles(numbers, where), edges, where);
 }
 

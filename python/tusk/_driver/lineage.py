@@ -23,7 +23,7 @@ def call_site() -> Site:
     frame, method = sys._getframe(), ""
     while frame.f_back is not None and is_ours(frame):
         frame, method = frame.f_back, frame.f_code.co_name
-    return Site(method, frame.f_code.co_filename, frame.f_lineno)
+    return Site(method, frame.f_code.co_filename, frame.f_lineno, frame.f_lasti)
 
 
 def checked_partitions(count: int) -> int:
@@ -78,7 +78,9 @@ class Node:
         splits: Sequence[Split] = (),
         partitioner: Partitioner | None = None,
         barrier: bool = False,
+        fused: Sequence[Site] = (),
     ) -> None:
+        """`fused` are the calls before `site` whose work `compute` does too; the job's page shows them."""
         if any(dependency.parent.link is not link for dependency in dependencies):
             raise SparkException(f"{site} mixes RDDs of two SparkContexts: make them again with the one that runs")
         self.link, self.kind, self.site, self.partitions = link, kind, site, partitions
@@ -91,9 +93,8 @@ class Node:
             for parent, how, detail in dependencies
         ]
         identity = partitioner.identity() if partitioner else ""
-        ids = link.call(
-            "node", site.method, site.place, self._pickle(compute), partitions, identity, barrier, parents, list(splits)
-        )
+        calls = [(call.method, call.place, call.instruction) for call in (*fused, site)]
+        ids = link.call("node", calls, self._pickle(compute), partitions, identity, barrier, parents, list(splits))
         self.id: int = int(ids[0])
         self.shuffles = ids[1:]
         weakref.finalize(self, link.tell, "release", self.id).atexit = False

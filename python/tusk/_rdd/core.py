@@ -96,6 +96,7 @@ class Core:
             [Dependency(parent)],
             partitioner=self.partitioner,
             barrier=barrier,
+            fused=[step.args[0] for step in steps[:0:-1]],
         )
 
     def _run(self, sink: Callable, partitions: Sequence[int] = (), output: str = "") -> list[Any]:

@@ -19,6 +19,7 @@ class Site(NamedTuple):
     method: str
     file: str
     line: int
+    instruction: int  # It tells two calls in one line apart.
 
     @property
     def place(self) -> str:

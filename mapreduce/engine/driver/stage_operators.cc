@@ -1,0 +1,98 @@
+#include "mapreduce/engine/driver/stage_operators.h"
+
+#include <algorithm>
+#include <memory>
+#include <set>
+#include <utility>
+
+namespace tusk::mapreduce {
+namespace {
+
+constexpr size_t kLongestName = 120;
+constexpr int kOperatorsAtEachEnd = 12;
+
+struct RunningNode {
+  std::shared_ptr<const LineageNode> node;
+  CacheUse cache = CacheUse::kNone;
+  std::vector<LineageId> inputs;  // The nodes of the same stage whose records it takes.
+};
+
+RunningNode HowItRuns(const Lineage& lineage, const CacheLocations& cache, LineageId id) {
+  RunningNode running{lineage.Find(id)};
+  if (running.node == nullptr) return running;
+  if (running.node->storage.cached()) {
+    running.cache =
+        cache.HoldsAll(id, running.node->partitions) ? CacheUse::kReads : CacheUse::kFills;
+  }
+  if (running.cache == CacheUse::kReads) return running;
+  for (const Dependency& dependency : running.node->parents) {
+    if (const auto* narrow = std::get_if<NarrowDependency>(&dependency))
+      running.inputs.push_back(narrow->parent);
+  }
+  return running;
+}
+
+// Returns each node after its inputs, one whole branch after the other. It does not recurse, because
+// a loop can make a chain of any length.
+std::vector<RunningNode> NodesThatRun(const Lineage& lineage, const CacheLocations& cache,
+                                      LineageId last) {
+  std::vector<RunningNode> nodes;
+  std::set<LineageId> seen;
+  std::vector<std::pair<RunningNode, size_t>> path = {{HowItRuns(lineage, cache, last), 0}};
+  while (!path.empty()) {
+    auto& [running, inputs_visited] = path.back();
+    if (inputs_visited == running.inputs.size()) {
+      if (running.node != nullptr) nodes.push_back(std::move(running));
+      path.pop_back();
+    } else if (const LineageId input = running.inputs[inputs_visited++];
+               seen.insert(input).second) {
+      path.emplace_back(HowItRuns(lineage, cache, input), 0);
+    }
+  }
+  return nodes;
+}
+
+}  // namespace
+
+std::string NameInReport(const std::string& name) {
+  if (name.size() <= kLongestName) return name;
+  size_t end = kLongestName;
+  while (end > 0 && (name[end] & 0xc0) == 0x80) --end;  // A UTF-8 character stays whole.
+  return name.substr(0, end) + "…";
+}
+
+std::vector<OperatorDetail> OperatorsOfStage(const Lineage& lineage, const CacheLocations& cache,
+                                             LineageId last) {
+  std::vector<OperatorDetail> operators;
+  OperatorCall previous;
+  LineageId previous_node;
+  for (const RunningNode& running : NodesThatRun(lineage, cache, last)) {
+    std::vector<OperatorCall> calls = running.node->calls;
+    if (calls.empty()) calls.push_back({running.node->name, running.node->where});
+    if (running.cache == CacheUse::kReads) calls.erase(calls.begin(), calls.end() - 1);
+    for (const OperatorCall& call : calls) {
+      const CacheUse use = &call == &calls.back() ? running.cache : CacheUse::kNone;
+      // The steps of one call are listed as one, unless each of them has a cache.
+      if (operators.empty() || call != previous ||
+          (use != CacheUse::kNone && operators.back().cache != CacheUse::kNone)) {
+        operators.push_back({NameInReport(call.name), NameInReport(call.where)});
+        operators.back().begins_branch =
+            &call == &calls.front() && std::ranges::count(running.inputs, previous_node) == 0;
+      }
+      if (use != CacheUse::kNone) {
+        operators.back().cache = use;
+        operators.back().rdd = running.node->id;
+      }
+      previous = call;
+    }
+    previous_node = running.node->id;
+  }
+  if (const auto more = std::ssize(operators) - 2 * kOperatorsAtEachEnd; more > 1) {
+    const auto middle = operators.begin() + kOperatorsAtEachEnd;
+    *middle = {"(" + std::to_string(more) + " more)"};
+    operators.erase(middle + 1, middle + more);
+  }
+  return operators;
+}
+
+}  // namespace tusk::mapreduce

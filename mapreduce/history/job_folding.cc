@@ -1,0 +1,85 @@
+#include "mapreduce/history/job_folding.h"
+
+#include <algorithm>
+#include <map>
+#include <string>
+
+namespace tusk::mapreduce {
+namespace {
+
+std::string WithoutDigits(std::string text) {
+  std::erase_if(text, [](char c) { return c >= '0' && c <= '9'; });
+  return text;
+}
+
+std::string StageShape(const StageView& stage) {
+  std::string shape = stage.status->shuffle_map ? "\nmap" : "\nresult";
+  for (const OperatorDetail& one : stage.detail.operators) {
+    // A MapReduce job's classes have no line, and Step1 is another class than Step2.
+    const bool is_class = one.where.empty() && one.name.find(": ") != std::string::npos;
+    shape += "\t" + (is_class ? one.name : WithoutDigits(one.name)) + "\t" + one.where + "\t" +
+             std::to_string(static_cast<int>(one.cache));
+  }
+  return shape;
+}
+
+std::string ActionShape(std::span<const StageView> stages) {
+  const std::string& name = stages.back().detail.action;
+  const size_t place = std::min(name.rfind(" at "), name.size());
+  std::string shape = WithoutDigits(name.substr(0, place)) + name.substr(place);
+  for (const StageView& stage : stages) shape += StageShape(stage);
+  return shape;
+}
+
+// Returns the time from the start of the first stage to the end of the last one.
+double SecondsOfAction(std::span<const StageView> stages) {
+  int64_t first_ms = INT64_MAX;
+  for (const StageView& stage : stages) {
+    if (stage.begun()) first_ms = std::min(first_ms, stage.status->start_ms);
+  }
+  double seconds = 0;
+  for (const StageView& stage : stages) {
+    if (stage.begun())
+      seconds = std::max(seconds, SecondsBetween(first_ms, stage.status->start_ms) + stage.seconds);
+  }
+  return seconds;
+}
+
+}  // namespace
+
+std::vector<FoldedAction> FoldActions(std::span<StageView> stages) {
+  std::vector<FoldedAction> actions;
+  std::map<std::string, size_t> action_of_shape;
+  std::map<std::pair<size_t, std::string>, size_t> stages_of_shape;
+  while (!stages.empty()) {
+    // The driver numbers an action's map stages first and then its last stage, which names the job.
+    size_t count = 1;
+    while (count < stages.size() && stages[count - 1].status->job.value() == 0) ++count;
+    const std::span<StageView> own = stages.first(count);
+    stages = stages.subspan(count);
+
+    const size_t index =
+        action_of_shape.try_emplace(ActionShape(own), actions.size()).first->second;
+    if (index == actions.size()) actions.push_back({.name = own.back().detail.action});
+    FoldedAction& action = actions[index];
+    action.numbers.push_back(own.back().status->job.value());
+    action.seconds += SecondsOfAction(own);
+    for (StageView& stage : own) {
+      const size_t at =
+          stages_of_shape.try_emplace({index, StageShape(stage)}, action.stages.size())
+              .first->second;
+      if (at == action.stages.size()) action.stages.emplace_back();
+      action.stages[at].push_back(&stage);
+    }
+  }
+  int fold = 0;
+  for (const FoldedAction& action : actions) {
+    for (const FoldedStages& alike : action.stages) {
+      for (StageView* stage : alike) stage->fold = fold;
+      ++fold;
+    }
+  }
+  return actions;
+}
+
+}  // namespace tusk::mapreduce

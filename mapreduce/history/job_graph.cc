@@ -1,0 +1,207 @@
+#include "mapreduce/history/job_graph.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "common/base/quantity.h"
+#include "mapreduce/history/job_html.h"
+
+namespace tusk::mapreduce {
+namespace {
+
+// A card spans three rows of the grid. Arrows arrive after the first and leave after the second.
+constexpr int kRowsOfCard = 3;
+constexpr int kArrowLanes = 4;  // Further arrows share the outermost lane.
+constexpr int kArrowLanePixels = 7;
+constexpr int kInnermostArrowPixels = 12;
+constexpr size_t kMostArrows = 500;
+
+struct StageCard {
+  int row = 0;  // The first of its rows.
+  bool skewed = false;
+};
+
+// For each card, the cards to which it gives its records. Both are values of StageView::fold.
+using ArrowTargets = std::map<int, std::set<int>>;
+
+// The figures of a report may be anything, so this sum stops at the end of its range.
+template <class Figure>
+int64_t SumOver(const FoldedStages& stages, Figure figure) {
+  int64_t sum = 0;
+  for (const StageView* stage : stages)
+    sum += std::clamp<int64_t>(figure(*stage), 0, INT64_MAX - sum);
+  return sum;
+}
+
+bool AnySkewed(const FoldedStages& stages) {
+  return std::ranges::any_of(stages,
+                             [](const StageView* stage) { return !stage->status->skew.empty(); });
+}
+
+// Returns "Stage 2", or "Stages 2–20" with a badge that counts them.
+Html NumberedTitle(const std::string& noun, const std::vector<int>& numbers) {
+  if (numbers.size() == 1) return noun + " " + NumberRanges(numbers);
+  return Markup(R"({}s {} <span class="times">×{}</span>)",
+                {noun, NumberRanges(numbers), numbers.size()});
+}
+
+std::string TimeOfRounds(double seconds, size_t rounds) {
+  if (rounds == 1) return SecondsText(seconds);
+  return SecondsText(seconds) + " in all, " + SecondsText(seconds / static_cast<double>(rounds)) +
+         " each";
+}
+
+Html OperatorChip(const OperatorDetail& one) {
+  Html text = one.name;
+  if (!one.where.empty()) text += Markup(" <small>{}</small>", {one.where});
+  const bool cached = one.cache != CacheUse::kNone;
+  if (cached)
+    text += Markup(R"( <b class="good">{}</b>)",
+                   {one.cache == CacheUse::kReads ? "from the cache" : "cached"});
+  return Markup(R"(<li class="{}"><span class="{}">{}</span></li>)",
+                {one.begins_branch ? "branch" : "", cached ? "cached" : "", text});
+}
+
+Html FactsOfCard(const JobView& job, const FoldedStages& stages) {
+  const int64_t tasks = SumOver(stages, [](const auto& one) { return one.status->tasks; });
+  const int64_t done = SumOver(stages, [](const auto& one) { return one.done; });
+  const int64_t begun = SumOver(stages, [](const auto& one) { return one.begun() ? 1 : 0; });
+  if (begun == 0) return CountOf(tasks, "task") + (job.running() ? ", not begun" : ", not run");
+  double seconds = 0;
+  for (const StageView* stage : stages) seconds += stage->seconds;
+  Html facts = (done < tasks ? GroupedText(done) + " of " : "") + CountOf(tasks, "task") + " · " +
+               TimeOfRounds(seconds, begun);
+  const int64_t read = SumOver(stages, [](const auto& one) { return one.detail.input_bytes; });
+  const int64_t wrote = SumOver(stages, [](const auto& one) { return one.detail.output_bytes; });
+  const int64_t failed =
+      SumOver(stages, [](const auto& one) { return one.status->failed_attempts; });
+  if (read > 0) facts += " · read " + BytesCell(read);
+  if (wrote > 0) facts += " · wrote " + BytesCell(wrote);
+  if (failed > 0)
+    facts += Markup(R"( · <b class="bad">{} failed</b>)", {CountOf(failed, "attempt")});
+  return facts;
+}
+
+Html DrawCard(const JobView& job, const FoldedStages& stages, int row) {
+  const StageView& first = *stages.front();
+  std::vector<int> numbers;
+  for (const StageView* stage : stages) numbers.push_back(stage->number());
+  Html chips;
+  for (const OperatorDetail& one : first.detail.operators) chips += OperatorChip(one);
+  if (first.status->shuffle_map) {
+    const int64_t bytes =
+        SumOver(stages, [](const auto& one) { return one.status->shuffle_bytes; });
+    chips += Markup(AnySkewed(stages)
+                        ? R"(<li><span class="shuffle skewed">skewed shuffle {}</span></li>)"
+                        : R"(<li><span class="shuffle">shuffle {}</span></li>)",
+                    {BytesCell(bytes)});
+  }
+  return Markup(R"(<div class="stage" style="grid-area: {} / 2 / span {}; border-left-color: {}">)"
+                "<b>{}</b> <span class=\"facts\">{}</span>\n<ol>{}</ol></div>\n",
+                {row, kRowsOfCard, StageColour(first), NumberedTitle("Stage", numbers),
+                 FactsOfCard(job, stages), chips});
+}
+
+Html ActionHeading(const JobView& job, const FoldedAction& action, int row) {
+  // Only RDD programs have actions, and these are named after their place unless Python describes them.
+  const bool rdd = job.detail.python || action.name.find(" at ") != std::string::npos;
+  const char* const after_title = action.name.empty()          ? ""
+                                  : action.numbers.size() == 1 ? ": "
+                                                               : " ";
+  return Markup(
+      "<h3 style=\"grid-area: {} / 2\">{}{}{} <span class=\"facts whole\">{}</span></h3>\n",
+      {row, NumberedTitle(rdd ? "Action" : "Job", action.numbers), after_title, action.name,
+       TimeOfRounds(action.seconds, action.numbers.size())});
+}
+
+ArrowTargets ShuffleArrows(const JobView& job) {
+  ArrowTargets arrows;
+  for (const StageView& stage : job.stages) {
+    for (const StageId id : stage.detail.parents) {
+      if (const StageView* parent = job.Find(id)) arrows[parent->fold].insert(stage.fold);
+    }
+  }
+  return arrows;
+}
+
+ArrowTargets CacheArrows(const JobView& job) {
+  ArrowTargets arrows;
+  for (const auto& [id, users] : job.cache_users) {
+    if (users.filler == nullptr) continue;
+    for (const StageView* reader : users.readers) arrows[users.filler->fold].insert(reader->fold);
+  }
+  return arrows;
+}
+
+// Draws arrows beside the cards. Those from one card share a lane, and shorter ones lie further in.
+Html DrawSideArrows(const ArrowTargets& arrows, const std::vector<StageCard>& cards, bool left) {
+  struct Bundle {
+    int from;
+    int top;  // These two are the rows between which its arrows run.
+    int bottom;
+  };
+  const auto leaves = [&](int card) { return cards[card].row + 2; };
+  const auto arrives = [&](int card) { return cards[card].row + 1; };
+  std::vector<Bundle> bundles;
+  for (const auto& [from, targets] : arrows) {
+    if (targets.empty()) continue;
+    bundles.push_back({from, std::min(leaves(from), arrives(*targets.begin())),
+                       std::max(leaves(from), arrives(*targets.rbegin()))});
+  }
+  std::ranges::stable_sort(bundles, {}, [](const Bundle& one) { return one.bottom - one.top; });
+  std::vector<Bundle> lanes[kArrowLanes];
+  Html out;
+  size_t drawn = 0;
+  for (const Bundle& bundle : bundles) {
+    const auto overlaps = [&](const Bundle& other) {
+      return other.top <= bundle.bottom && bundle.top <= other.bottom;
+    };
+    int lane = 0;
+    while (lane + 1 < kArrowLanes && std::ranges::any_of(lanes[lane], overlaps)) ++lane;
+    lanes[lane].push_back(bundle);
+    for (const int to : arrows.at(bundle.from)) {
+      if (++drawn > kMostArrows) return out;
+      const int start = leaves(bundle.from);
+      const int end = arrives(to);
+      out += Markup(
+          "<div class=\"arrow {}{}{}\" style=\"grid-area: {} / {} / {}; width: {}px\"></div>\n",
+          {left ? "left" : "right", end < start ? " up" : "",
+           left && cards[bundle.from].skewed ? " skewed" : "", std::min(start, end), left ? 1 : 3,
+           std::max(start, end), kInnermostArrowPixels + lane * kArrowLanePixels});
+    }
+  }
+  return out;
+}
+
+}  // namespace
+
+Html JobGraph(const JobView& job) {
+  ArrowTargets shuffles = ShuffleArrows(job);
+  std::vector<StageCard> cards;
+  Html out;
+  int row = 1;
+  for (const FoldedAction& action : job.actions) {
+    out += Markup("<div class=\"action\" style=\"grid-area: {} / 1 / span {} / 4\"></div>\n",
+                  {row, 1 + action.stages.size() * (kRowsOfCard + 1)});
+    out += ActionHeading(job, action, row++);
+    for (const FoldedStages& stages : action.stages) {
+      const int fold = stages.front()->fold;
+      cards.push_back({row, AnySkewed(stages)});
+      out += DrawCard(job, stages, row);
+      row += kRowsOfCard;
+      if (&stages != &action.stages.back() && shuffles[fold].erase(fold + 1) > 0) {
+        out += Markup("<div class=\"arrow next{}\" style=\"grid-area: {} / 2\"></div>\n",
+                      {cards.back().skewed ? " skewed" : "", row});
+      }
+      ++row;  // An empty row follows each card.
+    }
+  }
+  out += DrawSideArrows(shuffles, cards, /*left=*/true);
+  out += DrawSideArrows(CacheArrows(job), cards, /*left=*/false);
+  return Markup("<div class=\"graph\">\n{}</div>\n", {out});
+}
+
+}  // namespace tusk::mapreduce

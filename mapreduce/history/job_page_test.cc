@@ -1,0 +1,189 @@
+#include "mapreduce/history/job_page.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace tusk::mapreduce {
+namespace {
+
+using testing::HasSubstr;
+using testing::Not;
+
+constexpr LineageId kPoints(7);
+const OperatorDetail kFillsPoints = {"Cache", "a.cc:2", CacheUse::kFills, kPoints};
+const OperatorDetail kReadsPoints = {"Cache", "a.cc:2", CacheUse::kReads, kPoints};
+
+class JobPageTest : public testing::Test {
+ protected:
+  // Adds a stage of two tasks that has taken a second. With an `action` it is a job's last stage.
+  StageId AddStage(std::vector<OperatorDetail> operators, const std::string& action = "",
+                   std::vector<StageId> parents = {}) {
+    const StageId id(static_cast<int>(status_.stages.size()) + 1);
+    const int64_t start_ms = 1000 * id.value();
+    status_.stages.push_back({.id = id,
+                              .job = JobNumber(action.empty() ? 0 : ++jobs_),
+                              .shuffle_map = action.empty(),
+                              .tasks = 2,
+                              .done = 2,
+                              .start_ms = start_ms,
+                              .finish_ms = start_ms + 1000});
+    detail_.stages.push_back({.id = id,
+                              .parents = std::move(parents),
+                              .operators = std::move(operators),
+                              .action = action,
+                              .succeeded = 2});
+    return id;
+  }
+  void AddFailure(StageId stage, int partition, int number, const std::string& log_url) {
+    detail_.attempts.push_back({.stage = stage,
+                                .partition = partition,
+                                .host = "w1",
+                                .start_ms = 1000 + std::ssize(detail_.attempts),
+                                .state = AttemptState::kFailed,
+                                .message = "no <number>",
+                                .number = number,
+                                .log_url = log_url});
+  }
+
+  std::string Page() const { return RenderJobPage(status_, detail_, 0); }
+  // Returns the page from `begin` up to `end`.
+  std::string Part(const std::string& begin, const std::string& end) const {
+    const std::string rest = Page().substr(Page().find(begin));
+    return rest.substr(0, rest.find(end));
+  }
+  // Returns what a reader sees: the text with one blank in the place of each row of tags and blanks.
+  static std::string Text(const std::string& html) {
+    std::string text;
+    bool in_tag = false;
+    for (const char c : html) {
+      in_tag |= c == '<';
+      if (!in_tag && c != ' ' && c != '\n') {
+        text += c;
+      } else if (!text.empty() && text.back() != ' ') {
+        text += ' ';
+      }
+      in_tag &= c != '>';
+    }
+    return text;
+  }
+  std::string GraphText() const { return Text(Part("<div class=\"graph\">", "<p ")); }
+  int Occurrences(const std::string& part) const {
+    const std::string page = Page();
+    int count = 0;
+    for (size_t at = page.find(part); at != std::string::npos; at = page.find(part, at + 1))
+      ++count;
+    return count;
+  }
+
+  ProgramStatus status_ = {
+      .state = ProgramState::kSucceeded, .start_ms = 1000, .finish_ms = 99'000};
+  ProgramDetail detail_;
+  int jobs_ = 0;
+};
+
+TEST_F(JobPageTest, ALoopOfActionsIsDrawnOnceAndFedByItsCachedRdd) {
+  AddStage({{"TextFile /in", "a.cc:1"}, kFillsPoints}, "Aggregate at a.cc:5");
+  for (int round = 2; round <= 20; ++round) AddStage({kReadsPoints}, "Aggregate at a.cc:5");
+  AddStage({kReadsPoints}, "Aggregate at a.cc:9");
+  detail_.cached = {{.name = "Cache at a.cc:2", .partitions = 2, .held = 2, .id = kPoints}};
+  EXPECT_EQ(GraphText(),
+            "Action 1: Aggregate at a.cc:5 1.00 s "
+            "Stage 1 2 tasks · 1.00 s TextFile /in a.cc:1 Cache a.cc:2 cached "
+            "Actions 2–20 ×19 Aggregate at a.cc:5 19.0 s in all, 1.00 s each "
+            "Stages 2–20 ×19 38 tasks · 19.0 s in all, 1.00 s each Cache a.cc:2 from the cache "
+            "Action 21: Aggregate at a.cc:9 1.00 s "
+            "Stage 21 2 tasks · 1.00 s Cache a.cc:2 from the cache ");
+  EXPECT_EQ(Occurrences("class=\"arrow right\""), 2);
+  EXPECT_THAT(Text(Page()), HasSubstr("Cache at a.cc:2 1 2–21 2/2"));
+}
+
+TEST_F(JobPageTest, ALoopWithinOneActionIsDrawnOnceWithAnArrowBack) {
+  StageId last = AddStage({{"TextFile /in", "a.cc:1"}});
+  for (int round = 0; round < 20; ++round) {
+    last = AddStage({{"Join", "a.cc:3"}}, "", {last});
+    last = AddStage({{"ReduceByKey", "a.cc:4"}}, "", {last});
+  }
+  AddStage({{"Map", "a.cc:6"}}, "Count at a.cc:6", {last});
+  EXPECT_EQ(Occurrences("class=\"stage\""), 4);
+  EXPECT_THAT(GraphText(), HasSubstr("Stages 2, 4, 6, …, 40 ×20"));
+  EXPECT_EQ(Occurrences("class=\"arrow next\""), 3);
+  EXPECT_EQ(Occurrences("class=\"arrow left up\""), 1);
+}
+
+TEST_F(JobPageTest, MapReduceJobsAreFoldedIfOnlyTheNumbersInTheirNamesDiffer) {
+  for (const char* name : {"gradient 1", "gradient 2"}) AddStage({{"Mapper: Step1"}}, name);
+  AddStage({{"Mapper: Step2"}}, "gradient 3");
+  EXPECT_THAT(GraphText(), AllOf(HasSubstr("Jobs 1–2 ×2"), HasSubstr("Job 3: gradient 3")));
+}
+
+TEST_F(JobPageTest, AFailedJobLinksToTheLogOfTheTaskThatUsedUpItsAttempts) {
+  const StageId recovered = AddStage({{"Map"}});
+  const StageId failed = AddStage({{"Filter"}}, "Count at a.cc:1", {recovered});
+  AddFailure(recovered, 0, 5, "http://w1/recovered");
+  AddFailure(failed, 1, 3, "http://w1/to-blame");
+  AddFailure(failed, 0, 1, "http://w1/other");
+  AddFailure(failed, 0, 0, "javascript:alert(1)");
+  EXPECT_THAT(Page(), Not(HasSubstr("id=\"failure\"")));
+
+  status_.state = ProgramState::kFailed;
+  status_.diagnostics = "exit code 1";
+  detail_.stages[1].succeeded = 0;
+  EXPECT_THAT(Part("id=\"failure\"", "</div>"),
+              AllOf(HasSubstr("exit code 1"), HasSubstr("no &lt;number&gt;"),
+                    HasSubstr("href=\"http://w1/to-blame\"")));
+  EXPECT_THAT(Part("id=\"stage-2\"", "</table>"), HasSubstr("href=\"http://w1/other\""));
+  EXPECT_THAT(Page(), Not(HasSubstr("javascript")));
+
+  detail_.stages[1].succeeded = 2;
+  EXPECT_THAT(Part("id=\"failure\"", "</div>"),
+              AllOf(HasSubstr("yarn logs"), Not(HasSubstr("href"))));
+}
+
+TEST_F(JobPageTest, AHugeStageListsItsFailedAndItsLongestAttempts) {
+  const StageId stage = AddStage({{"Map"}}, "Count at a.cc:1");
+  for (int partition = 0; partition < 100'000; ++partition) {
+    detail_.attempts.push_back({stage, partition, "w1", 1000 + 2 * partition,
+                                partition == 99'990 ? 7000 : 1, AttemptState::kSucceeded});
+  }
+  AddFailure(stage, 99'991, 0, "");
+  EXPECT_LT(Page().size(), 1'000'000u);
+  EXPECT_THAT(Text(Part("<div id=\"stage-1\"", "</details>")),
+              AllOf(HasSubstr("99990 0 succeeded 7.00 s"), HasSubstr("99991 0 failed"),
+                    HasSubstr("Only 100 attempts")));
+}
+
+TEST_F(JobPageTest, AxesHaveRoundMarks) {
+  const StageId stage = AddStage({{"Map"}});
+  status_.stages[0].shuffle_bytes = 1;
+  detail_.stages[0].partition_bytes = {1000, 2'700'000};
+  detail_.attempts = {{stage, 0, "w1", 1730, 2470, AttemptState::kSucceeded}};
+  EXPECT_THAT(Text(Part("aria-label=\"time line\"", "<rect")),
+              HasSubstr(" 0.5 1 1.5 2 2.5 3 3.5 s w1"));
+  EXPECT_THAT(Text(Part("aria-label=\"partition sizes\"", "<rect")),
+              HasSubstr(" 0 MB 1 MB 2 MB 3 MB"));
+}
+
+TEST_F(JobPageTest, TheEnginesCountersHaveWordsAndUnitsAndTheProgramsOwnKeepTheirNames) {
+  status_.counters.Add(counter::kTaskGroup, counter::kMapInputRecords, 1'234'567);
+  status_.counters.Add(counter::kTaskGroup, counter::kCpuMillis, 2500);
+  status_.counters.Add(counter::kFileSystemGroup, counter::kHdfsBytesRead, 3 << 20);
+  status_.counters.Add("Mine", "BAD_BYTES", 4096);
+  EXPECT_THAT(Text(Page()),
+              HasSubstr("Counters Mine BAD_BYTES 4,096 File system Read from HDFS 3.00 MB "
+                        "Map-Reduce framework CPU time 2.50 s Map input records 1,234,567"));
+}
+
+TEST_F(JobPageTest, AReportOfImpossibleFiguresHasAPage) {
+  for (int round = 0; round < 2; ++round) {
+    AddStage({kReadsPoints}, "", {StageId(1), StageId(-5), StageId(2)});
+    status_.stages.back().shuffle_bytes = INT64_MAX;
+    detail_.stages.back().partition_bytes = {INT64_MIN, INT64_MAX};
+    detail_.stages.back().partitions_per_entry = -round;
+  }
+  detail_.attempts = {{StageId(9), -1, "w1", INT64_MAX, INT64_MAX},
+                      {StageId(1), 0, "w1", INT64_MIN}};
+  EXPECT_THAT(GraphText(), HasSubstr("Stages 1–2 ×2"));
+}
+
+}  // namespace
+}  // namespace tusk::mapreduce

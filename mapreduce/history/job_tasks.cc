@@ -1,0 +1,149 @@
+#include "mapreduce/history/job_tasks.h"
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+#include <vector>
+
+#include "common/base/quantity.h"
+#include "mapreduce/history/job_html.h"
+
+namespace tusk::mapreduce {
+namespace {
+
+constexpr size_t kFailuresListed = 20;
+constexpr size_t kTaskRowsOfStage = 100;
+constexpr size_t kTaskRowsOfPage = 2000;
+
+using AttemptList = std::vector<const AttemptDetail*>;
+
+bool HasFailed(const AttemptDetail* attempt) {
+  return attempt->state == AttemptState::kFailed;
+}
+
+// Returns the failed attempts, the last one first.
+AttemptList FailuresOf(const JobView& job) {
+  AttemptList failed;
+  for (const AttemptDetail& attempt : job.attempts) {
+    if (HasFailed(&attempt)) failed.push_back(&attempt);
+  }
+  std::ranges::sort(failed, std::greater(),
+                    [](const auto* one) { return std::pair(one->start_ms, one->number); });
+  return failed;
+}
+
+// Returns the last attempt of the task that was tried most often in the last stage that has
+// failures and did not finish, or null. A stage that has finished has got over its failures.
+const AttemptDetail* AttemptToBlame(const JobView& job) {
+  const AttemptDetail* blamed = nullptr;
+  for (const AttemptDetail* attempt : FailuresOf(job)) {
+    const StageView* const stage = job.Find(attempt->stage);
+    if (stage != nullptr && stage->done >= stage->status->tasks) continue;
+    if (blamed == nullptr || (attempt->stage == blamed->stage && attempt->number > blamed->number))
+      blamed = attempt;
+  }
+  return blamed;
+}
+
+Html TaskRow(const JobView& job, const AttemptDetail& attempt) {
+  Html state = HtmlState(AttemptStateName(attempt.state));
+  if (const Html log = AttemptLogLink(attempt, "log"); !log.empty())
+    state += Markup("&nbsp;{}", {log});
+  return HtmlRow({attempt.partition,
+                  Markup("{}{}", {attempt.number, attempt.speculative ? " (speculative)" : ""}),
+                  state, SecondsCell(SecondsBetween(0, attempt.run_ms)),
+                  BytesCell(attempt.read_bytes), BytesCell(attempt.written_bytes),
+                  SecondsCell(SecondsBetween(job.status.start_ms, attempt.start_ms)),
+                  attempt.host});
+}
+
+Html TaskTable(const JobView& job, const StageView& stage, AttemptList attempts, size_t most) {
+  std::ranges::stable_sort(attempts, std::greater(),
+                           [](const auto* one) { return std::pair(HasFailed(one), one->run_ms); });
+  const bool cut = attempts.size() > most ||
+                   (job.detail.attempts_left_out > 0 && std::ssize(attempts) < stage.done);
+  attempts.resize(std::min(attempts.size(), most));
+  std::ranges::sort(attempts, {}, [](const auto* one) {
+    return std::tuple(one->partition, one->number, one->start_ms);
+  });
+  Html rows;
+  for (const AttemptDetail* attempt : attempts) rows += TaskRow(job, *attempt);
+  Html table;
+  if (!rows.empty())
+    table = HtmlTable(
+        {"Partition", "Attempt", "State", "Time", "Read", "Written", "Began at", "Worker"}, rows);
+  if (rows.empty()) {
+    table = JobNote(stage.begun() ? "Its attempts are not in the report." : "No task has begun.");
+  } else if (cut) {
+    table += JobNote("Only " + CountOf(std::ssize(attempts), "attempt") +
+                     " are listed: the failed ones, then the longest.");
+  }
+  Html summary = StageMark(stage) +
+                 Markup("Stage {} ({}): {}",
+                        {stage.number(), stage.status->name, CountOf(stage.status->tasks, "task")});
+  if (const int failed = stage.status->failed_attempts; failed > 0) {
+    summary += Markup(R"(, <b class="bad">{} failed</b>)", {CountOf(failed, "attempt")});
+  }
+  // The id lies inside the folded part, so that the browser unfolds it when a link leads there.
+  return HtmlDetails(summary, Markup("<div id=\"stage-{}\">{}</div>", {stage.number(), table}));
+}
+
+}  // namespace
+
+Html FailureBox(const JobView& job) {
+  constexpr size_t kComparedBytes = 100;  // The report keeps only the two ends of a long message.
+  const std::string& error = job.status.diagnostics;
+  Html body = error.empty() ? Html() : Markup("<pre>{}</pre>\n", {error});
+  if (const AttemptDetail* const attempt = AttemptToBlame(job)) {
+    const Html which =
+        Markup("stage {}, partition {}, attempt {} on {}",
+               {attempt->stage.value(), attempt->partition, attempt->number, attempt->host});
+    const Html link = AttemptLogLink(*attempt, "Log of the failed task");
+    body = HtmlParagraph(link.empty() ? "The failed task: " + which
+                                      : Markup("<b>{}</b>: {}", {link, which})) +
+           body;
+    if (error.find(attempt->message.substr(0, kComparedBytes)) == std::string::npos) {
+      body += Markup("<pre>{}</pre>\n", {attempt->message});
+    }
+  } else {
+    body +=
+        HtmlParagraph(Markup("The report names no failed task. On a cluster, <code>yarn logs "
+                             "-applicationId {}</code> shows what the program has printed.",
+                             {job.status.application_id}));
+  }
+  return Markup("<div id=\"failure\"><h2>The job has failed</h2>\n{}</div>\n", {body});
+}
+
+Html FailedAttempts(const JobView& job) {
+  AttemptList failed = FailuresOf(job);
+  failed.resize(std::min(failed.size(), kFailuresListed));
+  // Attempts that have failed for the same reason, as those of one task mostly do, are listed together.
+  Html out;
+  while (!failed.empty()) {
+    const std::string& message = failed.front()->message;
+    Html rows;
+    for (const AttemptDetail* attempt : failed) {
+      if (attempt->message != message) continue;
+      rows += HtmlRow({attempt->stage.value(), attempt->partition, attempt->number, attempt->host,
+                       AttemptLogLink(*attempt, "log")});
+    }
+    out += Markup("<pre class=\"bad\">{}</pre>\n", {message}) +
+           HtmlTable({"Stage", "Partition", "Attempt", "Worker", ""}, rows);
+    std::erase_if(failed,
+                  [&](const AttemptDetail* attempt) { return attempt->message == message; });
+  }
+  return out;
+}
+
+Html TaskTables(const JobView& job) {
+  std::map<StageId, AttemptList> by_stage;
+  for (const AttemptDetail& attempt : job.attempts) by_stage[attempt.stage].push_back(&attempt);
+  Html out;
+  for (const StageView& stage : job.stages) {
+    out += TaskTable(job, stage, by_stage[stage.status->id],
+                     std::min(kTaskRowsOfStage, kTaskRowsOfPage / job.stages.size()));
+  }
+  return out;
+}
+
+}  // namespace tusk::mapreduce

@@ -1,0 +1,20 @@
+// The parts of a program's page that tell of single task attempts.
+#pragma once
+
+#include "common/http/html.h"
+#include "mapreduce/history/job_view.h"
+
+namespace tusk::mapreduce {
+
+// Returns the box at the top of a failed program's page: the error, and a link to the log of the
+// attempt that is to blame.
+Html FailureBox(const JobView& job);
+
+// Returns a table of the last failed attempts with their reasons, or nothing if none has failed.
+Html FailedAttempts(const JobView& job);
+
+// Returns a folded table of attempts for each stage, with the id "stage-N". Of a stage with many
+// attempts it lists the failed and the longest ones.
+Html TaskTables(const JobView& job);
+
+}  // namespace tusk::mapreduce
