@@ -57,6 +57,7 @@ footer { margin-top: 2.5em; color: var(--soft); font-size: 0.85em; }
 .records table { width: 100%; } .records td:last-child, .facts td + td { overflow-wrap: anywhere; }
 @media (max-width: 700px) {
   h1 { font-size: 1.15em; } h2 { font-size: 1.05em; } nav { gap: 0 0.8em; font-size: 0.85em; }
+  th, td { padding-right: 0.7em; }
   .records :is(table, tbody, tr) { display: block; }
   .records tr:first-child, .records td:empty { display: none; }
   .records tr { padding: 0.5em 0; border-bottom: 1px solid var(--rule); }

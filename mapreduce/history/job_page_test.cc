@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "mapreduce/history/job_tasks.h"
+
 namespace tusk::mapreduce {
 namespace {
 
@@ -133,6 +135,9 @@ TEST_F(JobPageTest, AFailedJobLinksToTheLogOfTheTaskThatUsedUpItsAttempts) {
                     HasSubstr("href=\"http://w1/to-blame\"")));
   EXPECT_THAT(Part("id=\"stage-2\"", "</table>"), HasSubstr("href=\"http://w1/other\""));
   EXPECT_THAT(Page(), Not(HasSubstr("javascript")));
+  EXPECT_EQ(FailedTaskLogUrl(status_, detail_), "http://w1/to-blame");
+  AddFailure(failed, 1, 4, "http://w1/\r\nSet-Cookie:a");
+  EXPECT_EQ(FailedTaskLogUrl(status_, detail_), "");
 
   detail_.stages[1].succeeded = 2;
   EXPECT_THAT(Part("id=\"failure\"", "</div>"),

@@ -114,6 +114,17 @@ Html FailureBox(const JobView& job) {
   return Markup("<div id=\"failure\"><h2>The job has failed</h2>\n{}</div>\n", {body});
 }
 
+std::string FailedTaskLogUrl(const ProgramStatus& status, const ProgramDetail& detail) {
+  if (status.state != ProgramState::kFailed) return "";
+  const JobView job(status, detail, status.finish_ms);
+  const AttemptDetail* const attempt = AttemptToBlame(job);
+  if (attempt == nullptr) return "";
+  constexpr size_t kLongestUrl = 500;
+  const std::string& url = attempt->log_url;
+  const bool printable = std::ranges::all_of(url, [](char c) { return c > ' ' && c <= '~'; });
+  return url.starts_with("http://") && url.size() <= kLongestUrl && printable ? url : "";
+}
+
 Html FailedAttempts(const JobView& job) {
   AttemptList failed = FailuresOf(job);
   failed.resize(std::min(failed.size(), kFailuresListed));

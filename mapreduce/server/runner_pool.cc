@@ -292,8 +292,7 @@ void RunnerPool::Granted(const yarnlite::GrantedContainer& granted) {
   }
   if (host.empty()) return master_->Release(granted.container.id);
   driver_->ExpectRunner(
-      id, host,
-      "http://" + granted.container.node_http_address + "/node/containerlogs/" + id + "/stderr");
+      id, host, "http://" + granted.container.node_http_address + "/node/containerlogs/" + id);
   starter_.Post([this, granted, size, rack] { Launch(granted, size, rack); });
 }
 

@@ -13,6 +13,7 @@
 #include "common/http/http_server.h"
 #include "common/net/own_host.h"
 #include "mapreduce/history/job_page.h"
+#include "mapreduce/history/job_tasks.h"
 #include "mapreduce/history/server/job_history.h"
 
 namespace tusk::mapreduce {
@@ -39,6 +40,7 @@ HttpResponse ListPage(JobHistory& history, const PageHeader& header) {
     row.page_url = "/jobhistory/job/" + job.application_id;
     row.id = HtmlLink(row.page_url, job.application_id);
     row.state = ProgramStateName(job.state);
+    row.log_url = job.failed_task_log_url;
     row.user = job.user;
     row.start_ms = job.start_ms;
     row.finish_ms = job.finish_ms;
@@ -58,6 +60,16 @@ HttpResponse JobPage(const JobHistory& history, const PageHeader& header, const 
   if (!report.ok()) return ErrorPage(header, report.status());
   return HttpResponse::Html(
       RenderJobPage(report->status, report->detail, report->status.finish_ms, header));
+}
+
+// The ResourceManager's list links here, because only the report names the failed task.
+HttpResponse ToFailedTaskLog(const JobHistory& history, const PageHeader& header,
+                             const std::string& id) {
+  const auto report = FindReport(history, id);
+  if (!report.ok()) return ErrorPage(header, report.status());
+  const std::string url = FailedTaskLogUrl(report->status, report->detail);
+  if (url.empty()) return ErrorPage(header, NotFoundError("no task has made " + id + " fail"));
+  return HttpResponse::Redirect(url, 302);
 }
 
 StatusOr<HostPort> ListenAddress(const Configuration& conf) {
@@ -89,6 +101,9 @@ Status Run(const Configuration& conf, const std::vector<std::string>& words) {
   }
   web.Route("GET", "/jobhistory/job/{id}", [&](HttpRequest& request) {
     return JobPage(history, header(request), request.parameters["id"]);
+  });
+  web.Route("GET", "/jobhistory/job/{id}/log", [&](HttpRequest& request) {
+    return ToFailedTaskLog(history, header(request), request.parameters["id"]);
   });
   RETURN_IF_ERROR(web.Start().WithContext(keys::kHistoryWebAddress.name));
   LOG_INFO("history server is up web={}", address.ToString());

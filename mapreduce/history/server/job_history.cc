@@ -5,6 +5,7 @@
 #include "client/shared_directory.h"
 #include "common/base/log.h"
 #include "common/base/path.h"
+#include "mapreduce/history/job_tasks.h"
 
 namespace tusk::mapreduce {
 namespace {
@@ -44,7 +45,7 @@ Status JobHistory::ScanDone() {
       MutexLock lock(mu_);
       jobs_.erase(id);
     } else if (!Knows(id)) {
-      if (const auto report = Read(entry.path); report.ok()) Remember(id, report->status);
+      if (const auto report = Read(entry.path); report.ok()) Remember(id, *report);
     }
   }
   return Status::Ok();
@@ -82,7 +83,7 @@ Status JobHistory::Keep(const std::string& id, const std::string& path) {
   RETURN_IF_ERROR(file_system_->SetTimes(partial, original->modification_time_ms, -1));
   RETURN_IF_ERROR(
       file_system_->Rename2(partial, options_.done_directory + "/" + id, {.overwrite = true}));
-  Remember(id, report->status);
+  Remember(id, *report);
   return Status::Ok();
 }
 
@@ -126,7 +127,9 @@ bool JobHistory::Knows(const std::string& id) const {
   return jobs_.contains(id);
 }
 
-void JobHistory::Remember(const std::string& id, const ProgramStatus& status) {
+void JobHistory::Remember(const std::string& id, const ProgramReport& report) {
+  const ProgramStatus& status = report.status;
+  const std::string log_url = FailedTaskLogUrl(status, report.detail);
   MutexLock lock(mu_);
   jobs_[id] = {id,
                status.name.substr(0, kLongestName),
@@ -134,7 +137,8 @@ void JobHistory::Remember(const std::string& id, const ProgramStatus& status) {
                status.state,
                status.start_ms,
                status.finish_ms,
-               status.diagnostics.substr(0, kLongestDiagnostics)};
+               status.diagnostics.substr(0, kLongestDiagnostics),
+               log_url};
 }
 
 }  // namespace tusk::mapreduce

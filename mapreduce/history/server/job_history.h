@@ -34,7 +34,8 @@ struct FinishedJob {
   ProgramState state = ProgramState::kSucceeded;
   int64_t start_ms = 0;
   int64_t finish_ms = 0;
-  std::string diagnostics;  // Only their beginning.
+  std::string diagnostics;          // Only their beginning.
+  std::string failed_task_log_url;  // Empty unless a task has made the job fail.
 };
 
 class JobHistory {
@@ -58,7 +59,7 @@ class JobHistory {
   StatusOr<std::vector<FileEntry>> List(const std::string& directory) const;
   bool IsTooOld(const FileStatus& file) const;
   bool Knows(const std::string& application_id) const EXCLUDES(mu_);
-  void Remember(const std::string& application_id, const ProgramStatus& status) EXCLUDES(mu_);
+  void Remember(const std::string& application_id, const ProgramReport& report) EXCLUDES(mu_);
 
   // Constant after construction.
   const JobHistoryOptions options_;
