@@ -1,44 +1,46 @@
-"""How many seconds of processor time does a first build take, without tests and without a compiler
-cache; and the next one after a change in a header that nearly everything includes?
+"""How much processor time and how much wall time does the build of `./demo` take without a compiler cache,
+beside the same build of an older commit?
 
-A clone of the last commit is built, as a newcomer would. Downloads are none of it: `./demo` says what
-those take.
+Each is a fresh clone, of the last commit and of the one that `--older` names. Configuring is counted.
+Installing Debian's packages is not: `./demo` says what that takes.
 """
 import os
 import resource
-from typing import Any
+import time
 
-from harness.measure import run
+from harness.bench import Bench
+from harness.measure import Failed, each, run
 from harness.report import Row
 
-MEASURED = "1 build"
-# Half of what the first release (328fe69) took here with the same compiler.
-FIRST_BUILD_LIMIT = 600.0
-# What the change took when it was first measured, and a quarter more.
-CHANGED_HEADER_LIMIT = 300.0
-COMMON_HEADER = "common/base/status.h"
+# The commands of ./demo.
+CONFIGURE = "cmake --preset release -DTUSK_TESTS=OFF"
+BUILD = "cmake --build --preset release"
 
 
-def measure(bench: Any) -> list[Row]:
-    clone = bench.new_folder("build") / "tusk"
-    run(["git", "clone", "--quiet", bench.root, clone])
-    run(["cmake", "-S", clone, "--preset", "release", "-DTUSK_TESTS=OFF"])
-    first = build(clone)
-    os.utime(clone / COMMON_HEADER)
-    again = build(clone)
+def measure(bench: Bench) -> list[Row]:
+    older = bench.options.older
+    for commit in ("HEAD", older):
+        demo = run(["git", "-C", bench.root, "show", f"{commit}:demo"]).stdout
+        if CONFIGURE not in demo or BUILD not in demo:
+            raise Failed(f"the ./demo of {commit} does not build with `{CONFIGURE}` and `{BUILD}`")
+    last, before = bench.pairs(lambda: build(bench, "HEAD"), lambda: build(bench, older), rounds=1)
     return [
-        Row("first build without tests, processor time", first, "s", at_most=FIRST_BUILD_LIMIT),
-        Row(f"the next after a change in `{COMMON_HEADER}`", again, "s",
-            at_most=CHANGED_HEADER_LIMIT),
+        Row("the build of `./demo`, processor time", each("processor", last), "s", each("processor", before),
+            f"commit `{older}`", ratio_at_most=0.5),
+        Row("its wall time", each("wall", last), "s", each("wall", before), f"commit `{older}`", at_most=360),
     ]
 
 
-def build(clone: Any) -> float:
-    """Processor seconds of the compilers and all else that the build starts."""
+def build(bench: Bench, commit: str) -> dict[str, float]:
+    """Seconds. The processor's are those of the compilers and of all else that the build starts."""
     def used() -> float:
         children = resource.getrusage(resource.RUSAGE_CHILDREN)
         return children.ru_utime + children.ru_stime
 
-    before = used()
-    run(["cmake", "--build", clone / "build" / "release"], env={**os.environ, "CCACHE_DISABLE": "1"})
-    return used() - before
+    clone = bench.new_folder("clone")
+    run(["git", "clone", "--quiet", "--no-checkout", bench.root, clone])
+    run(["git", "-C", clone, "checkout", "--quiet", run(["git", "-C", bench.root, "rev-parse", commit]).stdout.strip()])
+    began, used_before = time.monotonic(), used()
+    for command in (f"{CONFIGURE} -DTUSK_CCACHE=OFF", BUILD):
+        run(["env", "-C", clone, *command.split()], env={**os.environ, "CCACHE_DISABLE": "1"}, limit_seconds=None)
+    return {"processor": used() - used_before, "wall": time.monotonic() - began}

@@ -1,27 +1,28 @@
 """How long does `hdfs dfs -ls /` take, from start to exit, and how much memory?
 
-Peak memory is the kernel's (ru_maxrss). The stock client's figures are quoted, not run: 0.9 s and
-118 MB on the same kind of machine.
+Each shell asks its own NameNode. Peak memory is the kernel's (ru_maxrss).
 """
+from statistics import median
+
+from harness.bench import Bench, Reference, stock
 from harness.cluster import Cluster
-from harness.measure import median
+from harness.measure import each
 from harness.report import Row
-
-RUNS = 41
-MEASURED = f"{RUNS} runs"
+from stock.hadoop import Hadoop
 
 
-def measure(bench):
-    with Cluster(bench) as cluster:
-        cluster.dfs("-mkdir", "-p", "/user", "/tmp", "/data/in")
-        cluster.measured("dfs", "-ls", "/", runs=3)
-        runs = cluster.measured("dfs", "-ls", "/", runs=RUNS)
-        floor = bench.measured("/bin/ls", "/", runs=RUNS)
-    wall = median([run["wall_s"] for run in runs])
-    peak = median([run["peak_kib"] / 1024 for run in runs])
+def measure(bench: Bench) -> list[Row]:
+    empty = bench.new_folder("empty")
+    folders = {path: empty for path in ("/data", "/tmp", "/user")}
+    with Cluster(bench) as cluster, Hadoop(bench, workers=0, yarn=False, files=folders) as hadoop:
+        cluster.dfs("-mkdir", "-p", *folders)
+        ours, floor, theirs = bench.turns(
+            lambda: cluster.measured("dfs", "-ls", "/"), Reference(lambda: bench.measured("/bin/ls", "/")),
+            stock(lambda: hadoop.measured("dfs", "-ls", "/")), rounds=41)
+    cpu = median(run["user_s"] + run["system_s"] for run in ours)
     return [
-        Row("`dfs -ls /`, wall time", wall, "s", 0.9, "stock client", at_most=0.010,
-            note=f"CPU {1000 * median([run['user_s'] + run['system_s'] for run in runs]):.1f} ms"),
-        Row("`dfs -ls /`, peak memory", peak, "MB", 118, "stock client", at_most=15),
-        Row("`/bin/ls /`, wall time", median([run["wall_s"] for run in floor]), "s"),
+        Row("`dfs -ls /`, wall time", each("wall_s", ours), "s", each("wall_s", floor), "`/bin/ls /`",
+            hadoop=each("wall_s", theirs), at_most=0.010, note=f"CPU {1000 * cpu:.1f} ms", headline="`hdfs dfs -ls /`"),
+        Row("`dfs -ls /`, peak memory", [run["peak_kib"] / 1024 for run in ours], "MB",
+            hadoop=[run["peak_kib"] / 1024 for run in theirs], at_most=15),
     ]

@@ -8,11 +8,12 @@ was not freed in the last seconds.
 import time
 
 from harness.cluster import Cluster
-from harness.measure import Failed, median, median_ratio
+from harness.measure import Failed
 from harness.report import Row
 
 FILES = 1000
 BYTES = 10_000
+QUICK = {"FILES": 16}
 
 
 def measure(bench):
@@ -24,16 +25,14 @@ def measure(bench):
         for replication, bound in ((1, 1.0), (3, None)):
             put, files = bench.pairs(lambda: put_all(cluster, source, replication),
                                      lambda: write_all(bench, replication))
-            rows.append(Row(f"put of 1,000 x 10 KB, `-t 8`, replication {replication}", median(put),
-                            "s", median(files), f"{replication * FILES:,} files, each synced",
-                            ratio=median_ratio(put, files), at_most=bound))
+            rows.append(Row(f"put of 1,000 x 10 KB, `-t 8`, replication {replication}", put, "s",
+                            files, f"{replication * FILES:,} files, each synced", at_most=bound))
     return rows
 
 
 def put_all(cluster, source, replication):
     target = f"/small-{time.time_ns()}"
-    [run] = cluster.measured("dfs", "-D", f"dfs.replication={replication}", "-put", "-t", "8",
-                             source, target)
+    run = cluster.measured("dfs", "-D", f"dfs.replication={replication}", "-put", "-t", "8", source, target)
     [count] = cluster.dfs("-count", target).stdout.splitlines()
     if count.split()[1:3] != [str(FILES), str(FILES * BYTES)]:
         raise Failed(f"put wrote other files: {count}")

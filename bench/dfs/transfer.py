@@ -3,17 +3,22 @@
 put: against `cp` with the same fallocate and fdatasync, as many copies at once as there are
 replicas. get: against `cp` of cached pages; neither syncs. The source is in the page cache. The
 shell and the DataNodes are on one machine, so what a user gets is a read by descriptor; the second
-row is the same read over TCP, as on another machine, still without a network between.
+row is the same read over TCP, as on another machine, still without a network between. Hadoop's
+shell reads over TCP, because reading by descriptor needs its native library.
 """
 import os
-import shutil
 
+from harness.bench import Reference, stock
 from harness.cluster import Cluster
-from harness.measure import Failed, median, median_ratio
+from harness.measure import Failed, eventually
 from harness.report import Row
+from stock.hadoop import Hadoop
 
 BYTES = 1 << 30
+QUICK = {"BYTES": 4 << 20}
 OVER_TCP = ("-D", "dfs.client.read.shortcircuit=false")
+# They only shorten the wait between two runs, for the replicas to be deleted.
+DELETE_SOON = {"dfs.heartbeat.interval": 1, "dfs.namenode.redundancy.interval.seconds": 1}
 
 
 def measure(bench):
@@ -21,23 +26,23 @@ def measure(bench):
     source = folder / "source"
     make_source(source)
     rows = []
-    with Cluster(bench) as cluster:
-        for replication in (1, 3):
-            put, copy = bench.pairs(lambda: put_one(cluster, source, replication),
-                                    lambda: copy_durably(bench, folder, source, replication))
-            rows.append(Row(f"put of 1 GiB, replication {replication}", median(put), "s",
-                            median(copy), f"{replication} synced cop{'y' if replication == 1 else 'ies'}",
-                            ratio=median_ratio(put, copy), ratio_at_most=1.25))
-        cluster.dfs("-D", "dfs.replication=1", "-put", source, "/gigabyte")
-        ways = (("get of 1 GiB, default settings: by descriptor", (), {"ratio_at_most": 1.5}),
-                ("get of 1 GiB over TCP, as from another machine", OVER_TCP, {}))
-        for what, settings, target in ways:
-            get, copy = bench.pairs(lambda: get_one(cluster, folder / "got", settings),
-                                    lambda: copy_cached(bench, source, folder / "copy"))
-            rows.append(Row(what, median(get), "s", median(copy), "`cp` of cached pages",
-                            ratio=median_ratio(get, copy), **target))
-    shutil.rmtree(folder)
-    return rows
+    with Cluster(bench) as cluster, Hadoop(bench, yarn=False, settings=DELETE_SOON) as hadoop:
+        for replication, copies, headline in ((1, "1 synced copy", "put of 1 GiB, one replica"),
+                                              (3, "3 synced copies", "")):
+            put, copy, on_hadoop = bench.turns(lambda: put_one(cluster, source, replication),
+                                               Reference(lambda: copy_durably(bench, folder, source, replication)),
+                                               stock(lambda: put_one(hadoop, source, replication)))
+            rows.append(Row(f"put of 1 GiB, replication {replication}", put, "s", copy, copies, hadoop=on_hadoop,
+                            ratio_at_most=1.25, headline=headline))
+        for each_cluster in (cluster, hadoop) if bench.with_references else (cluster,):
+            each_cluster.dfs("-D", "dfs.replication=1", "-put", source, "/gigabyte")
+        got = folder / "got"
+        local, over_tcp, copy, on_hadoop = bench.turns(
+            lambda: get_one(cluster, got, ()), lambda: get_one(cluster, got, OVER_TCP),
+            Reference(lambda: copy_cached(bench, source, got)), stock(lambda: get_one(hadoop, got, OVER_TCP)))
+    cached = copy, "`cp` of cached pages"
+    return [*rows, Row("get of 1 GiB, default settings: by descriptor", local, "s", *cached, ratio_at_most=1.5),
+            Row("get of 1 GiB over TCP, as from another machine", over_tcp, "s", *cached, hadoop=on_hadoop)]
 
 
 def make_source(path):
@@ -49,25 +54,30 @@ def make_source(path):
 
 
 def put_one(cluster, source, replication):
-    [run] = cluster.measured("dfs", "-D", f"dfs.replication={replication}", "-put", source, "/put")
+    run = cluster.measured("dfs", "-D", f"dfs.replication={replication}", "-put", source, "/put")
     [size] = cluster.dfs("-stat", "%b %r", "/put").stdout.splitlines()
     if size != f"{BYTES} {replication}":
         raise Failed(f"put wrote {size}")
     cluster.dfs("-rm", "-skipTrash", "/put")
+    eventually(60, lambda: not has_replicas(cluster), "the replicas are deleted before the next run")
     return run["wall_s"]
+
+
+def has_replicas(cluster):
+    return any(name.startswith("blk_") for _, _, names in os.walk(cluster.dir) for name in names)
 
 
 def copy_durably(bench, folder, source, copies):
     targets = [folder / f"copy{i}" for i in range(copies)]
     seconds = bench.measured(bench.references / "bench_disk_reference", "copy", source,
-                             *targets)[0]["wall_s"]
+                             *targets)["wall_s"]
     for target in targets:
         target.unlink()
     return seconds
 
 
 def get_one(cluster, target, settings):
-    [run] = cluster.measured("dfs", *settings, "-get", "/gigabyte", target)
+    run = cluster.measured("dfs", *settings, "-get", "/gigabyte", target)
     if target.stat().st_size != BYTES:
         raise Failed("get lost bytes")
     target.unlink()
@@ -75,6 +85,6 @@ def get_one(cluster, target, settings):
 
 
 def copy_cached(bench, source, target):
-    seconds = bench.measured("/bin/cp", "--reflink=never", source, target)[0]["wall_s"]
+    seconds = bench.measured("/bin/cp", "--reflink=never", source, target)["wall_s"]
     target.unlink()
     return seconds

@@ -1,14 +1,14 @@
 """A cluster that a benchmark starts for itself, and what can be asked of it."""
 import json
 import os
-import pathlib
 import re
 import shutil
 import socket
 import time
 import urllib.request
+from statistics import median
 
-from harness.measure import Failed, median, run
+from harness.measure import Failed, run
 
 
 def free_base_port(begin):
@@ -59,9 +59,9 @@ class Cluster:
     def dfs(self, *words, check=True):
         return self.tusk("dfs", *words, check=check)
 
-    def measured(self, *words, runs=1):
-        """`tusk WORDS` by bench_run_measured: one dict per run."""
-        return self.bench.measured(self.tusk_program, *words, runs=runs, env=self.env)
+    def measured(self, *words):
+        """What `tusk WORDS` costs, as Bench.measured tells it."""
+        return self.bench.measured(self.tusk_program, *words, env=self.env)
 
     def job(self, program, *args, mode="memory", settings=None):
         """One run of `tusk job run`: seconds, what it printed, its application's id."""
@@ -79,9 +79,7 @@ class Cluster:
         return self.base_port + offset
 
     def namenode_bean(self, name):
-        url = f"http://127.0.0.1:{self.port(2)}/jmx?qry=Hadoop:service=NameNode,name={name}"
-        with urllib.request.urlopen(url, timeout=10) as answer:
-            return json.load(answer)["beans"][0]
+        return bean(self.port(2), f"Hadoop:service=NameNode,name={name}")
 
 
 class Job:
@@ -112,6 +110,17 @@ class Job:
         done = run([self.cluster.bench.programs / "mapred", "job", "-counter", self.id, group, name],
                    env=self.cluster.env)
         return int(done.stdout.split()[-1])
+
+
+def http_get(port, path):
+    """The text of a page of a daemon on this machine. No proxy is asked."""
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    with opener.open(f"http://127.0.0.1:{port}{path}", timeout=30) as answer:
+        return answer.read().decode()
+
+
+def bean(port, name):
+    return json.loads(http_get(port, f"/jmx?qry={name}"))["beans"][0]
 
 
 def wait_for_port(port, process):

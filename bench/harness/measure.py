@@ -1,9 +1,8 @@
-"""Runs of commands with their times, and pairs of them taken in turn."""
+"""Runs of commands with their times, and what processes cost."""
 import contextlib
 import json
 import os
 import signal
-import statistics
 import subprocess
 import time
 
@@ -12,10 +11,10 @@ class Failed(Exception):
     """A benchmark that could not be run, or whose answer was wrong."""
 
 
-def run(command, env=None, stdin=None, check=True):
+def run(command, env=None, stdin=None, check=True, limit_seconds=900):
     """The finished process, its output as text."""
     done = subprocess.run([str(word) for word in command], env=env, input=stdin, text=True,
-                          capture_output=True)
+                          capture_output=True, timeout=limit_seconds)
     if check and done.returncode != 0:
         raise Failed(f"{' '.join(map(str, command))} ended with {done.returncode}:\n"
                      f"{done.stdout[-2000:]}{done.stderr[-2000:]}")
@@ -28,25 +27,9 @@ def seconds_of(work):
     return time.monotonic() - began
 
 
-def pairs(count, ours, reference):
-    """`ours` and `reference` (callables that return seconds) by turns, the order changing with each
-    pair, as the machine's state drifts. Returns the two lists."""
-    first, second = [], []
-    for i in range(count):
-        for which in (0, 1) if i % 2 == 0 else (1, 0):
-            if which == 0:
-                first.append(ours())
-            else:
-                second.append(reference())
-    return first, second
-
-
-def median(values):
-    return statistics.median(values)
-
-
-def median_ratio(ours, reference):
-    return statistics.median(a / b for a, b in zip(ours, reference))
+def each(key, runs):
+    """One field of what each run returned."""
+    return [found[key] for found in runs]
 
 
 def cpu_seconds(pid):

@@ -4,60 +4,92 @@ reading and parsing the text once?
 
 The loop is compiled for this machine; its share of the memory's read bandwidth is measured in the
 same process. Iterations are medians of those after the first. The ratio of the modes is not a
-target: it is the cost of reading, parsing and starting a job each time.
+target: it is the cost of reading, parsing and starting a job each time. Hadoop and Spark begin with
+the weights of Tusk's first iteration and must arrive at Tusk's later ones.
 """
+import pathlib
+from statistics import median
+
+from harness.bench import Bench, Reference, stock
 from harness.cluster import Cluster
-from harness.measure import Failed, median, median_ratio
+from harness.measure import Failed, each
 from harness.report import Row
 from modes import inputs
+from stock.hadoop import Hadoop
+from stock.jvm import figures
+from stock.spark import Spark
 
 POINTS = 5_000_000
 FILES = 6
+QUICK = {"POINTS": 20_000, "FILES": 1}
 MEMORY_ITERATIONS = 10
 DISK_ITERATIONS = 3
+ONE_REPLICA = {"dfs.replication": 1}
 
 
-def measure(bench):
-    with Cluster(bench, settings={"dfs.replication": 1}) as cluster:
+def measure(bench: Bench) -> list[Row]:
+    spark = Spark(bench)
+    with Cluster(bench, settings=ONE_REPLICA) as cluster:
         files = inputs.points(bench, cluster, POINTS, FILES)
-        loops = []
-        cached, loop = bench.pairs(lambda: train_cached(cluster),
-                                   lambda: train_alone(bench, files, loops))
-        chained, parsed = bench.pairs(lambda: train_chained(cluster),
-                                      lambda: parse_alone(bench, files, loops))
-    for found in loops:
-        if found["points"] != POINTS:
-            raise Failed(f"the reference parsed {found['points']} points")
-    share = median([found["share_of_bandwidth"] for found in loops])
-    bandwidth = median([found["read_bytes_per_s"] for found in loops]) / 1e9
+        first, second, last = (weights_after(cluster, count) for count in (1, 2, 1 + MEMORY_ITERATIONS))
+        cached, loops, on_spark = bench.turns(
+            lambda: train(cluster, "lr-rdd", MEMORY_ITERATIONS, "memory"),
+            Reference(lambda: train_alone(bench, files, 20)),
+            stock(lambda: train_on_spark(spark, files[0].parent, first, last)))
+        with Hadoop(bench, settings=ONE_REPLICA, files={"/points": files[0].parent}) as hadoop:
+            chained, parses, on_hadoop = bench.turns(
+                lambda: train(cluster, "lr-mapreduce", DISK_ITERATIONS, "disk"),
+                Reference(lambda: train_alone(bench, files, 1)),
+                stock(lambda: train_on_hadoop(hadoop, first, second)))
+    loop = "two-thread loop"
+    if loops:
+        loop += (f" at {100 * median(each('share_of_bandwidth', loops)):.0f} % of "
+                 f"{median(each('read_bytes_per_s', loops)) / 1e9:.0f} GB/s")
     return [
-        Row("logistic regression 5 M x 10, iteration over cached points", median(cached), "s",
-            median(loop), f"two-thread loop at {100 * share:.0f} % of {bandwidth:.0f} GB/s",
-            ratio=median_ratio(cached, loop), ratio_at_most=1.3),
-        Row("the same by a chain of MapReduce jobs, disk mode", median(chained), "s",
-            median(parsed), "reading and parsing the text once, two threads",
-            ratio=median_ratio(chained, parsed), ratio_at_most=1.5),
-        Row("disk mode against memory mode, an iteration", median(chained), "s", median(cached),
-            "cached points", ratio=median_ratio(chained, cached)),
+        Row("an iteration as a MapReduce job, disk mode", chained, "s", each("parse_s", parses),
+            "reading and parsing the text once, two threads", hadoop=on_hadoop, ratio_at_most=1.5,
+            headline="an iteration of logistic regression over 5 M points, read from files"),
+        Row("an iteration over cached points, memory mode", cached, "s", each("iteration_s", loops), loop,
+            spark=on_spark, ratio_at_most=1.3, headline="the same over points cached in memory"),
+        Row("disk mode divided by memory mode", [a / b for a, b in zip(chained, cached)], "x"),
     ]
 
 
-def train_cached(cluster):
+def train(cluster: Cluster, program: str, iterations: int, mode: str) -> float:
     cluster.dfs("-rm", "-r", "-f", "-skipTrash", "/weights")
-    return cluster.job("lr-rdd", "/points", "/weights", MEMORY_ITERATIONS).later_iterations()
+    return float(cluster.job(program, "/points", "/weights", iterations, mode=mode).later_iterations())
 
 
-def train_chained(cluster):
-    cluster.dfs("-rm", "-r", "-f", "-skipTrash", "/weights")
-    return cluster.job("lr-mapreduce", "/points", "/weights", DISK_ITERATIONS,
-                       mode="disk").later_iterations()
+def train_alone(bench: Bench, files: list[pathlib.Path], iterations: int) -> dict[str, float]:
+    found = dict(bench.reference("bench_regression_reference", 2, iterations, *files))
+    if found["points"] != POINTS:
+        raise Failed(f"the reference parsed {found['points']} points")
+    return found
 
 
-def train_alone(bench, files, loops):
-    loops.append(bench.reference("bench_regression_reference", 2, 20, *files))
-    return loops[-1]["iteration_s"]
+def train_on_spark(spark: Spark, folder: pathlib.Path, begin: list[float], expected: list[float]) -> float:
+    _, output = spark.run("regression", folder, MEMORY_ITERATIONS, " ".join(map(str, begin)))
+    compare("Spark", figures("weight", output), expected)
+    return median(figures("iteration", output)[1:])
 
 
-def parse_alone(bench, files, loops):
-    loops.append(bench.reference("bench_regression_reference", 2, 1, *files))
-    return loops[-1]["parse_s"]
+def train_on_hadoop(hadoop: Hadoop, begin: list[float], expected: list[float]) -> float:
+    """One iteration is enough, because each is a new job with new JVMs."""
+    hadoop.dfs("-rm", "-r", "-f", "-skipTrash", "/weights")
+    _, output = hadoop.job("HadoopRegression", "/points", "/weights", " ".join(map(str, begin)), jar=hadoop.programs)
+    compare("Hadoop", read_weights(hadoop, "/weights"), expected)
+    return figures("iteration", output)[0]
+
+
+def weights_after(cluster: Cluster, iterations: int) -> list[float]:
+    cluster.job("lr-rdd", "/points", f"/after{iterations}", iterations)
+    return read_weights(cluster, f"/after{iterations}")
+
+
+def read_weights(cluster: Cluster | Hadoop, path: str) -> list[float]:
+    return [float(line.split()[1]) for line in cluster.dfs("-cat", f"{path}/part-*").stdout.splitlines()]
+
+
+def compare(name: str, weights: list[float], expected: list[float]) -> None:
+    if not weights or len(weights) != len(expected) or any(abs(a - b) > 1e-6 for a, b in zip(weights, expected)):
+        raise Failed(f"{name} has the weights {weights}, Tusk {expected}")

@@ -1,43 +1,55 @@
-"""How long does word count of 512 MB of text take in both modes, against one process with two threads
-that uses the same hash table?
+"""How long does a word count of 256 MB take as every course writes it, with `Emit(word, 1)` and a combiner,
+against one process with two threads and a hash table that is tuned by hand?
 
-The job reads from the DFS, checks checksums, shuffles, and writes its output with one replica; its
-start is counted. The reference reads a local file. Both inputs are in the page cache.
+Each time is that of the whole command. The jobs of Tusk and Hadoop read from their file systems, verify
+checksums, shuffle, and write their output with one replica. Spark and the reference read a local file. The
+modes are compared with each other too: a word count has nothing that a disk would be needed for.
 """
+from harness.bench import Bench, Reference, stock
 from harness.cluster import Cluster
-from harness.measure import Failed, median, median_ratio
+from harness.measure import Failed, each
 from harness.report import Row
 from modes import inputs
+from stock.hadoop import Hadoop
+from stock.spark import Spark
 
-BYTES = 512 << 20
+BYTES = 256 << 20
+QUICK = {"BYTES": 1 << 20}
+ONE_REPLICA = {"dfs.replication": 1}
 
 
-def measure(bench):
-    rows = []
-    with Cluster(bench, settings={"dfs.replication": 1}) as cluster:
+def measure(bench: Bench) -> list[Row]:
+    spark = Spark(bench)
+    counts = bench.new_folder("counts") / "counts"
+    with Cluster(bench, settings=ONE_REPLICA) as cluster:
         local = inputs.text(bench, cluster, BYTES)
-        counts = bench.new_folder("counts") / "counts"
-        for mode, target, stock in (("memory", 1.5, "Spark 12 s"), ("disk", 2, "Hadoop 63 s")):
-            job, loop = bench.pairs(lambda: count_words(cluster, mode),
-                                    lambda: count_alone(bench, local, counts))
-            rows.append(Row(f"word count of 512 MB, {mode} mode", median(job), "s", median(loop),
-                            f"one process, two threads; {stock}", ratio=median_ratio(job, loop),
-                            ratio_at_most=target))
-            compare(cluster, mode, counts)
-    return rows
+        with Hadoop(bench, settings=ONE_REPLICA, files={"/text": local}) as hadoop:
+            disk, memory, alone, on_hadoop, on_spark = bench.turns(
+                lambda: count_words(cluster, "disk"), lambda: count_words(cluster, "memory"),
+                Reference(lambda: bench.measured(bench.references / "bench_word_count_reference", 2, counts, local)),
+                stock(lambda: hadoop.word_count("/text", "/counts")),
+                stock(lambda: spark.run("wordcount", local, spark.output)[0]))
+            if bench.with_references:
+                compare(counts.read_text().splitlines(), {
+                    "disk mode": cluster.dfs("-cat", "/counts-disk/part-*").stdout.splitlines(),
+                    "memory mode": cluster.dfs("-cat", "/counts-memory/part-*").stdout.splitlines(),
+                    "Hadoop": hadoop.dfs("-cat", "/counts/part-*").stdout.splitlines(),
+                    "Spark": spark.output_lines()})
+    tuned = each("wall_s", alone), "one process, two threads"
+    return [
+        Row("word count of 256 MB, disk mode", disk, "s", *tuned, hadoop=on_hadoop, spark=on_spark, ratio_at_most=2,
+            headline="word count of 256 MB, whole command"),
+        Row("the same in memory mode", memory, "s", *tuned, ratio_at_most=1.5),
+        Row("memory mode divided by disk mode", [a / b for a, b in zip(memory, disk)], "x", at_most=1.05),
+    ]
 
 
-def count_words(cluster, mode):
+def count_words(cluster: Cluster, mode: str) -> float:
     cluster.dfs("-rm", "-r", "-f", "-skipTrash", f"/counts-{mode}")
-    return cluster.job("wordcount", "/text", f"/counts-{mode}", mode=mode).seconds
+    return float(cluster.job("wordcount", "/text", f"/counts-{mode}", mode=mode).seconds)
 
 
-def count_alone(bench, local, counts):
-    [run] = bench.measured(bench.references / "bench_word_count_reference", 2, counts, local)
-    return run["wall_s"]
-
-
-def compare(cluster, mode, counts):
-    ours = sorted(cluster.dfs("-cat", f"/counts-{mode}/part-*").stdout.splitlines())
-    if ours != sorted(counts.read_text().splitlines()):
-        raise Failed(f"{mode} mode and the reference count differently")
+def compare(expected: list[str], outputs: dict[str, list[str]]) -> None:
+    for name, lines in outputs.items():
+        if not lines or sorted(lines) != sorted(expected):
+            raise Failed(f"{name} and the reference count differently")

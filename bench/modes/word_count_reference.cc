@@ -1,5 +1,5 @@
-// What do two threads of one process need to count the words of a text, with the hash table of our
-// own word count and nothing around it: no splits, no shuffle, no second process?
+// What do two threads of one process need to count the words of a text, with a hash table made for
+// that and nothing around it: no splits, no shuffle, no second process?
 //
 //   bench_word_count_reference THREADS OUTPUT INPUT...
 //

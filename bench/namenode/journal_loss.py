@@ -9,12 +9,12 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from harness.cluster import Cluster
-from harness.measure import Failed, eventually, kill_hard, median
+from harness.measure import each, eventually, kill_hard
 from harness.report import Row
 from namenode.quorum_creates import creates, make_active
 
-PAIRS = 10
-MEASURED = f"{PAIRS} pairs"
+EDITS = 1_000_000
+QUICK = {"EDITS": 2000}
 
 
 def lose_journal(cluster: Cluster) -> float:
@@ -30,24 +30,23 @@ def lose_journal(cluster: Cluster) -> float:
 
 
 def measure(bench: Any) -> list[Row]:
-    catch_ups = []
     settings = {"dfs.namenode.checkpoint.txns": 100_000_000, "dfs.namenode.checkpoint.period": "3600s"}
     with Cluster(bench, workers=1, settings=settings, ha=True) as cluster, ThreadPoolExecutor(1) as pool:
         make_active(cluster, 1)
 
-        def with_loss() -> float:
-            edits = cluster.namenode_bean("FSNamesystem")["LastWrittenTransactionId"]
+        def with_loss() -> dict[str, float]:
             load = pool.submit(creates, cluster)
             time.sleep(0.3)
-            catch_ups.append((edits, lose_journal(cluster)))
-            return load.result()["longest_s"]
+            return {"catch_up_s": lose_journal(cluster), **load.result()}
 
-        lost, calm = bench.pairs(with_loss, lambda: creates(cluster)["longest_s"], PAIRS)
-    edits, seconds = catch_ups[-1]
-    if edits < 1_000_000:
-        raise Failed(f"the log had only {edits} edits")
+        lost, calm = bench.turns(with_loss, lambda: creates(cluster), rounds=7)
+        while cluster.namenode_bean("FSNamesystem")["LastWrittenTransactionId"] < EDITS:
+            creates(cluster)
+        [full] = bench.turns(with_loss, rounds=1)
     return [
-        Row("longest write, more than without the loss", median([a - b for a, b in zip(lost, calm)]), "s",
-            median(calm), "the longest write without it", at_most=0.2),
-        Row(f"an empty JournalNode holds {edits:,} edits and counts, under load", seconds, "s", at_most=30),
+        Row("longest write without the loss", each("longest_s", calm), "s"),
+        Row("longest write with it, more than that", [a["longest_s"] - b["longest_s"] for a, b in zip(lost, calm)], "s",
+            at_most=0.2),
+        Row("an empty JournalNode holds over 1,000,000 edits and counts, under load", each("catch_up_s", full), "s",
+            at_most=30),
     ]

@@ -8,15 +8,20 @@ takes the processor: once with a file that grows, and once as the NameNode's jou
 over zeros.
 """
 import subprocess
+from itertools import count
+from statistics import median
 
 from harness.cluster import Cluster
-from harness.measure import json_lines, median, run
+from harness.measure import each, json_lines, run
 from harness.report import Row
 
 CLIENTS = 32
 CALLS = 64_000
 OPERATIONS = ("create", "getFileInfo", "rename", "delete")
 EDIT_BYTES = 200  # of a create, about
+SYNCS = 4000
+QUICK = {"CALLS": 640, "SYNCS": 20}
+FOLDERS = count()
 
 
 class EmptyServer:
@@ -35,49 +40,42 @@ class EmptyServer:
 
 
 def measure(bench):
-    rounds = {operation: [] for operation in OPERATIONS}
-    empty, batches, syncs, over_zeros = [], [], [], []
+    batches = []
     with Cluster(bench, workers=1) as cluster, EmptyServer(bench) as server:
-        pid = cluster.daemons()["namenode"]
-        for i in range(bench.pair_count):
-            folder = f"/bench{i}"
-            load(bench, cluster.port(0), pid, "mkdirs", folder)
-            before = syncs_of(cluster)
-            rounds["create"].append(load(bench, cluster.port(0), pid, "create", folder))
-            made = syncs_of(cluster)
-            batches.append((made[0] - before[0]) / max(1, made[1] - before[1]))
-            syncs.append(sync_rate(bench, "append", batches[-1]))
-            over_zeros.append(sync_rate(bench, "overwrite", batches[-1]))
-            rounds["getFileInfo"].append(load(bench, cluster.port(0), pid, "getFileInfo", folder))
-            empty.append(load(bench, server.port, server.process.pid, "getFileInfo", folder))
-            for operation in ("rename", "delete"):
-                rounds[operation].append(load(bench, cluster.port(0), pid, operation, folder))
-    return rows_of(rounds, empty, batches, syncs, over_zeros)
-
-
-def rows_of(rounds, empty, batches, syncs, over_zeros):
-    floor = [found["server_cpu_us"] for found in empty]
+        ours, references = bench.pairs(lambda: all_operations(cluster, batches),
+                                       lambda: all_references(bench, server, batches[-1]))
     rows = []
-    for operation, found in rounds.items():
-        cpu = [each["server_cpu_us"] for each in found]
-        rate = median([each["calls_per_s"] for each in found])
-        rows.append(Row(f"{operation}, CPU of the NameNode per call", median(cpu), "us",
-                        median(floor), "empty handler", note=f"{rate:,.0f} calls/s",
-                        ratio=median([a / b for a, b in zip(cpu, floor)]),
+    for operation in OPERATIONS:
+        found = each(operation, ours)
+        rate = "" if operation == "create" else f"{median(each('calls_per_s', found)):,.0f} calls/s"
+        rows.append(Row(f"{operation}, CPU of the NameNode per call", each("server_cpu_us", found), "us",
+                        each("server_cpu_us", references), "empty handler", note=rate,
                         ratio_at_most=2 if operation == "getFileInfo" else None))
-    created = [found["calls_per_s"] for found in rounds["create"]]
-    rows.append(durable_row("create, durable", created, syncs, batches, "", ratio_at_most=1.5))
-    rows.append(durable_row("the same against a journal over zeros", created, over_zeros, batches,
-                            " over zeros"))
-    return rows
+    created = each("calls_per_s", each("create", ours))
+    batch = f"{median(batches):.1f} calls for each sync"
+    return [*rows,
+            Row("create, durable", created, "/s", each("append", references), f"{batch} of a growing file",
+                ratio_at_most=1.5),
+            Row("the same against a journal over zeros", created, "/s", each("overwrite", references),
+                "as many for each sync over zeros")]
 
 
-def durable_row(what, created, syncs, batches, how, ratio_at_most=None):
-    possible = [rate * batch for rate, batch in zip(syncs, batches)]
-    return Row(what, median(created), "/s", median(possible),
-               f"{median(syncs):,.0f} syncs/s{how} x {median(batches):.1f} calls in each",
-               ratio=median([b / a for a, b in zip(created, possible)]),
-               ratio_at_most=ratio_at_most)
+def all_operations(cluster, batches):
+    """One round of each. Appends to `batches` how many creates the NameNode wrote with one sync."""
+    where = cluster.bench, cluster.port(0), cluster.daemons()["namenode"]
+    folder = f"/bench{next(FOLDERS)}"
+    load(*where, "mkdirs", folder)
+    before = syncs_of(cluster)
+    found = {"create": load(*where, "create", folder)}
+    made = syncs_of(cluster)
+    batches.append((made[0] - before[0]) / max(1, made[1] - before[1]))
+    return found | {operation: load(*where, operation, folder) for operation in OPERATIONS[1:]}
+
+
+def all_references(bench, server, batch):
+    """The empty handler's figures, and the calls per second that the disk allows in batches of this size."""
+    return (load(bench, server.port, server.process.pid, "getFileInfo", "/bench")
+            | {how: batch * sync_rate(bench, how, batch) for how in ("append", "overwrite")})
 
 
 def load(bench, port, pid, operation, folder):
@@ -96,7 +94,7 @@ def syncs_of(cluster):
 
 def sync_rate(bench, how, batch):
     folder = bench.new_folder("syncs")
-    found = bench.reference("bench_disk_reference", how, int(EDIT_BYTES * batch) + 1, 4000,
+    found = bench.reference("bench_disk_reference", how, int(EDIT_BYTES * batch) + 1, SYNCS,
                             folder / "journal")
     (folder / "journal").unlink()
     return found["per_second"]

@@ -1,15 +1,12 @@
 """How many durable creates do 32 clients get from a NameNode with three JournalNodes and a standby that
 follows, all on this machine, against one with a local log?
 """
-from itertools import count
 from typing import Any
 
 from harness.cluster import Cluster
-from harness.measure import eventually, median, median_ratio
+from harness.measure import eventually
 from harness.report import Row
-from namenode.operations import load
-
-FOLDERS = count()
+from namenode.operations import FOLDERS, load
 
 
 def make_active(cluster: Cluster, number: int) -> None:
@@ -34,5 +31,4 @@ def measure(bench: Any) -> list[Row]:
     with Cluster(bench, workers=1, ha=True) as pair, Cluster(bench, workers=1) as single:
         make_active(pair, 1)
         shared, local = bench.pairs(lambda: creates(pair)["calls_per_s"], lambda: creates(single)["calls_per_s"])
-    return [Row("create, durable on three journals", median(shared), "/s", median(local), "one local log",
-                ratio=median_ratio(local, shared), ratio_at_most=1.66)]
+    return [Row("create, durable on three journals", shared, "/s", local, "one local log", ratio_at_most=1.66)]

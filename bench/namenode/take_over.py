@@ -7,16 +7,16 @@ import re
 import shutil
 import time
 from datetime import datetime
+from itertools import cycle
 from typing import Any
 
 from harness.cluster import Cluster
-from harness.measure import kill_hard, median, run
+from harness.measure import each, kill_hard, run
 from harness.report import Row
 from namenode.quorum_creates import make_active
 
 FILES = 1_000_000
-KILLS = 5
-MEASURED = f"{KILLS} kills"
+QUICK = {"FILES": 1000}
 
 
 def got_role_at(cluster: Cluster, number: int) -> float:
@@ -25,22 +25,23 @@ def got_role_at(cluster: Cluster, number: int) -> float:
     return datetime.fromisoformat(stamp).timestamp()
 
 
+def kill_active(cluster: Cluster, active: int) -> dict[str, float]:
+    cluster.tusk("cluster", "start", "--dir", cluster.dir, "--ha")
+    make_active(cluster, active)
+    killed = time.time()
+    kill_hard(cluster.daemons()[f"namenode-nn{active}"])
+    cluster.dfs("-mkdir", f"/after{killed}")
+    answered = time.time()
+    cluster.dfs("-test", "-e", f"/d{(FILES - 1) // 100:011d}/f{FILES - 1:011d}")
+    return {"since_role": answered - got_role_at(cluster, 3 - active), "since_kill": answered - killed}
+
+
 def measure(bench: Any) -> list[Row]:
-    since_role, since_kill = [], []
     with Cluster(bench, workers=1, settings={"dfs.namenode.safemode.threshold-pct": 0}) as cluster:
         cluster.tusk("cluster", "stop", "--dir", cluster.dir)
         shutil.rmtree(cluster.dir / "workers")
         run([bench.references / "bench_make_namespace", cluster.dir / "namenode", FILES])
-        for i in range(KILLS):
-            active = 1 + i % 2
-            cluster.tusk("cluster", "start", "--dir", cluster.dir, "--ha")
-            make_active(cluster, active)
-            killed = time.time()
-            kill_hard(cluster.daemons()[f"namenode-nn{active}"])
-            cluster.dfs("-mkdir", f"/after{i}")
-            answered = time.time()
-            since_role.append(answered - got_role_at(cluster, 3 - active))
-            since_kill.append(answered - killed)
-            cluster.dfs("-test", "-e", f"/d{(FILES - 1) // 100:011d}/f{FILES - 1:011d}")
-    return [Row("first write after getting the role, 1,000,000 files", median(since_role), "s", at_most=0.15),
-            Row("the same from kill -9 on", median(since_kill), "s")]
+        numbers = cycle((1, 2))
+        [kills] = bench.turns(lambda: kill_active(cluster, next(numbers)))
+    return [Row("first write after getting the role, 1,000,000 files", each("since_role", kills), "s", at_most=0.15),
+            Row("the same from kill -9 on", each("since_kill", kills), "s")]

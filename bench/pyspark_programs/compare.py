@@ -11,11 +11,16 @@ import time
 from pathlib import Path
 from typing import Any
 
-from harness.measure import Failed, median, median_ratio, pss_bytes, run
+from harness.bench import Reference, stock
+from harness.measure import Failed, pss_bytes, run
 from harness.report import Row
+from stock.jvm import CACHE
 
 HERE = Path(__file__).parent
-PYTHON = Path(os.environ.get("TUSK_COMPAT_CACHE", Path.home() / ".cache/tusk-compat"), "venv/bin/python")
+PYTHON = CACHE / "venv/bin/python"
+BYTES = 256 << 20
+POINTS = 400_000
+QUICK = {"BYTES": 1 << 20, "POINTS": 2000}
 ENVIRONMENT = {
     **os.environ,
     "PYSPARK_PYTHON": str(PYTHON),
@@ -29,25 +34,25 @@ def measure(bench: Any) -> list[Row]:
         raise Failed("PySpark is missing: tests/compat/install.sh fetches it")
     submit = [bench.programs / "tusk", "submit", "--master", "local[2]"]
     text = bench.new_folder("text") / "text"
-    run([bench.references / "bench_make_text", 512 << 20, text])
+    run([bench.references / "bench_make_text", BYTES, text])
     count = [bench.root / "examples/python/word_count.py", text]
-    counts = bench.pairs(lambda: timed(*submit, *count), lambda: timed(PYTHON, *count))
-    rounds = bench.pairs(lambda: k_means(submit, "rdd"), lambda: k_means([PYTHON], "loop"))
+    counts = bench.turns(lambda: timed(*submit, *count), Reference(lambda: timed(PYTHON, *count), at_most=1), rounds=1)
+    rounds = bench.pairs(lambda: k_means(submit, "rdd"), lambda: k_means([PYTHON], "loop"), rounds=2)
     for ours, theirs in (counts, rounds):
         if len({answer for _, answer in ours + theirs}) != 1:
-            raise Failed(f"the answers differ: {ours[0][1]} and {theirs[0][1]}")
-    sessions = bench.pairs(lambda: session(*submit), lambda: session(PYTHON))
+            raise Failed(f"the answers differ: {ours} and {theirs}")
+    sessions = bench.turns(lambda: session(*submit), stock(lambda: session(PYTHON)), rounds=3)
     return [
-        row("word count of 512 MB in Python", counts, 0, "s", "PySpark", ratio_at_most=0.5),
+        row("word count of 256 MB in Python", counts, 0, "s", "PySpark", ratio_at_most=0.5),
         row("a round of k-means over cached points", rounds, 0, "s", "a loop in two processes", ratio_at_most=1.1),
         row("from the command to a new session's first answer", sessions, 0, "s", "PySpark", at_most=0.5),
         row("memory of an idle session", sessions, 1, "MB", "PySpark", ratio_at_most=0.1),
     ]
 
 
-def row(what: str, both: Any, column: int, unit: str, reference: str, **target: float) -> Row:
+def row(what: str, both: Any, column: int, unit: str, reference: str, **target: Any) -> Row:
     ours, theirs = ([figures[column] for figures in side] for side in both)
-    return Row(what, median(ours), unit, median(theirs), reference, ratio=median_ratio(ours, theirs), **target)
+    return Row(what, ours, unit, theirs, reference, **target)
 
 
 def timed(*command: Any) -> tuple[float, str]:
@@ -57,7 +62,7 @@ def timed(*command: Any) -> tuple[float, str]:
 
 
 def k_means(command: list[Any], way: str) -> tuple[float, str]:
-    seconds, answer = run([*command, HERE / "k_means.py", way], env=ENVIRONMENT).stdout.split()
+    seconds, answer = run([*command, HERE / "k_means.py", way, POINTS], env=ENVIRONMENT).stdout.split()
     return float(seconds), answer
 
 

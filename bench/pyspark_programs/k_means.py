@@ -1,4 +1,4 @@
-"""Rounds of k-means over 400,000 points of 10 numbers, with 10 centres: `k_means.py rdd|loop`.
+"""Rounds of k-means over points of 10 numbers, with 10 centres: `k_means.py rdd|loop POINTS`.
 
 Both ways use the same functions. Prints the median seconds of a round, and a figure that stands for the result.
 """
@@ -11,7 +11,7 @@ import time
 from collections.abc import Callable, Iterable
 from typing import Any
 
-COUNT, ROUNDS = 400_000, 3
+COUNT, ROUNDS = int(sys.argv[2]), 3
 Point = list[float]
 
 

@@ -7,13 +7,15 @@ import pathlib
 import random
 from typing import Any
 
+from harness.bench import Reference
 from harness.cluster import Cluster
-from harness.measure import Failed, median, median_ratio
+from harness.measure import Failed
 from harness.report import Row
 
 PAGES = 400_000
 LINKS = 5_000_000
 ITERATIONS = 10
+QUICK = {"PAGES": 400, "LINKS": 5000, "ITERATIONS": 2}
 
 
 def write_graph(path: pathlib.Path) -> None:
@@ -32,9 +34,9 @@ def seconds(cluster: Any, program: Any, output: str, *more: str) -> Any:
     return cluster.job(program, "/graph", output, ITERATIONS, *more).seconds
 
 
-def compare(cluster: Any) -> None:
+def compare(cluster: Any, output: str) -> None:
     ours, reference = (dict(line.split() for line in cluster.dfs("-cat", f"{path}/part-*").stdout.splitlines())
-                       for path in ("/ours", "/reference"))
+                       for path in (output, "/reference"))
     if not ours or ours.keys() != reference.keys() or any(
             abs(float(rank) - float(reference[page])) > 1e-6 for page, rank in ours.items()):
         raise Failed("the ranks differ from those of the reference")
@@ -44,14 +46,13 @@ def measure(bench: Any) -> list[Row]:
     graph = bench.new_folder("graph") / "graph"
     write_graph(graph)
     plain = bench.references / "bench_plain_page_rank"
-    rows = []
     with Cluster(bench, settings={"dfs.replication": 1}) as cluster:
         cluster.dfs("-put", graph, "/graph")
-        for what, program, more in (("page rank, the example", "pagerank", []),
-                                    ("the reference with its partitioner kept", plain, ["kept"])):
-            ours, reference = bench.pairs(lambda: seconds(cluster, program, "/ours", *more),
-                                          lambda: seconds(cluster, plain, "/reference", "forgotten"))
-            compare(cluster)
-            rows.append(Row(what, median(ours), "s", median(reference), "joins that shuffle",
-                            ratio=median_ratio(ours, reference), at_most=9))
-    return rows
+        example, kept, forgotten = bench.turns(
+            lambda: seconds(cluster, "pagerank", "/example"), lambda: seconds(cluster, plain, "/kept", "kept"),
+            Reference(lambda: seconds(cluster, plain, "/reference", "forgotten")), rounds=2)
+        if bench.with_references:
+            compare(cluster, "/example")
+            compare(cluster, "/kept")
+    return [Row(what, runs, "s", forgotten, "joins that shuffle", at_most=9)
+            for what, runs in (("page rank, the example", example), ("the reference with its partitioner kept", kept))]

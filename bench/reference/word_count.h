@@ -1,15 +1,12 @@
-// A word count tuned by hand: the mapper counts within its split, in a hash table of its own, and
-// emits one record per distinct word instead of one per word. What the engine does for a plain one
-// is measured against it.
+// The parts of the word count that is tuned by hand (bench/modes/word_count_reference.cc): how it
+// splits a line into words, and the hash table in which it counts them.
 #pragma once
 
 #include <tusk/mapreduce.h>
 
 #include <cstdint>
-#include <memory>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
 namespace word_count {
@@ -75,46 +72,6 @@ class WordTable {
   std::vector<Slot> slots_;
   std::string bytes_;
   size_t words_ = 0;
-};
-
-class WordMapper final : public tusk::Mapper<int64_t, std::string_view, std::string_view, int64_t> {
- public:
-  void Map(int64_t /*offset*/, std::string_view line, Context& context) override {
-    ForEachWord(line, [&](std::string_view word) {
-      if (table_.Add(word)) return;
-      EmitAll(context);
-      // A word larger than the whole table goes its way alone.
-      if (!table_.Add(word)) context.Emit(word, 1);
-    });
-  }
-  void Cleanup(Context& context) override { EmitAll(context); }
-
- private:
-  void EmitAll(Context& context) {
-    table_.Drain([&](std::string_view word, int64_t count) { context.Emit(word, count); });
-  }
-
-  WordTable table_;
-};
-
-template <class K>
-class Sum final : public tusk::Reducer<K, int64_t, K, int64_t> {
- public:
-  using Base = tusk::Reducer<K, int64_t, K, int64_t>;
-  void Reduce(tusk::Argument<K> word, typename Base::Values& counts,
-              typename Base::Context& context) override {
-    int64_t sum = 0;
-    for (const int64_t count : counts) sum += count;
-    context.Emit(word, sum);
-  }
-};
-
-struct WordCount {
-  using Input = tusk::TextInput;
-  using Mapper = WordMapper;
-  using Combiner = Sum<std::string_view>;
-  using Reducer = Sum<std::string_view>;
-  using Output = tusk::TextOutput;
 };
 
 }  // namespace word_count

@@ -8,33 +8,29 @@ import random
 
 from typing import Any
 
+from harness.bench import Reference
 from harness.cluster import Cluster
-from harness.measure import median, median_ratio
 from harness.report import Row
 from shuffle.sort import gnu_sort, validate
 
-MEASURED = "3 pairs"
 LINES = 20_000_000
 MEMORY_MB = 2048  # the runners' together, and GNU sort's
 WORKERS = 2
+QUICK = {"LINES": 10_000}
 
 
 def measure(bench: Any) -> Any:
-    rows = []
     with Cluster(bench, workers=WORKERS, settings={"dfs.replication": 1}) as cluster:
         text = bench.new_folder("lines") / "lines"
         write_lines(text)
         cluster.dfs("-put", text, "/lines")
         target = bench.new_folder("sorted") / "sorted"
-        for mode in ("memory", "disk"):
-            job, alone = bench.pairs(lambda: sort_lines(cluster, mode),
-                                     lambda: gnu_sort([text], target, "-S", f"{MEMORY_MB}M"),
-                                     count=3)
-            rows.append(Row(f"plain sort of 20 M lines, {mode} mode", median(job), "s",
-                            median(alone), f"`sort --parallel=2 -S {MEMORY_MB}M`, synced",
-                            ratio=median_ratio(job, alone), ratio_at_most=1.0))
-            validate(cluster, target)
-    return rows
+        memory, disk, alone = bench.turns(
+            lambda: sort_lines(cluster, "memory"), lambda: sort_lines(cluster, "disk"),
+            Reference(lambda: gnu_sort([text], target, "-S", f"{MEMORY_MB}M"), at_most=1), rounds=2)
+        validate(cluster, target)
+    return [Row(f"plain sort of 20 M lines, {mode} mode", runs, "s", alone, f"`sort --parallel=2 -S {MEMORY_MB}M`, synced",
+                ratio_at_most=1.0) for mode, runs in (("memory", memory), ("disk", disk))]
 
 
 def write_lines(path: Any) -> Any:
@@ -49,8 +45,8 @@ def write_lines(path: Any) -> Any:
 
 
 def sort_lines(cluster: Any, mode: Any) -> Any:
-    cluster.dfs("-rm", "-r", "-f", "-skipTrash", "/sorted")
-    return cluster.job(cluster.bench.references / "bench_sort_lines", "/lines", "/sorted", mode=mode,
+    cluster.dfs("-rm", "-r", "-f", "-skipTrash", f"/sorted-{mode}")
+    return cluster.job(cluster.bench.references / "bench_sort_lines", "/lines", f"/sorted-{mode}", mode=mode,
                        settings={"mapreduce.job.reduces": 1,
                                  "mapreduce.output.textoutputformat.separator": "",
                                  "tusk.runner.memory-mb": MEMORY_MB // WORKERS}).seconds

@@ -1,6 +1,10 @@
-// The programs of programs.cc on Spark's RDDs. The seconds that it prints begin when Spark is up.
+// The programs of the benchmarks on Spark's RDDs. The seconds that it prints begin when Spark is up.
+//
+//   kmeans POINTS ITERATIONS | sort IN OUT | join LEFT RIGHT OUT     as bench/rdd/programs.cc
+//   wordcount IN OUT | regression POINTS ITERATIONS "WEIGHT..."      as the examples
+//   empty TASKS ROUNDS                                               as bench/modes/empty_tasks.cc
 import java.util.Arrays;
-import java.util.Locale;
+import java.util.List;
 import org.apache.spark.api.java.JavaPairRDD;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -63,20 +67,44 @@ public final class SparkPrograms {
   }
 
   static void print(String name, double value) {
-    System.out.printf(Locale.ROOT, "%s %f%n", name, value);
+    System.out.println(name + " " + value);
+  }
+
+  static void regression(JavaSparkContext spark, String path, int iterations, double[] weights) {
+    JavaRDD<double[]> points = spark.textFile(path).map(Gradient::parse).cache();
+    for (int i = 1; i <= iterations; i++) {
+      long began = System.nanoTime();
+      Gradient.descend(
+          points.aggregate(Gradient.empty(), (sum, point) -> Gradient.add(sum, point, weights), Gradient::merge),
+          weights);
+      print("iteration", (System.nanoTime() - began) / 1e9);
+    }
+    for (double weight : weights) print("weight", weight);
+  }
+
+  static void emptyTasks(JavaSparkContext spark, int tasks, int rounds) {
+    for (int i = 1; i <= rounds; i++) {
+      long began = System.nanoTime();
+      spark.parallelize(List.of(), tasks).count();
+      print("iteration", (System.nanoTime() - began) / 1e9);
+    }
   }
 
   public static void main(String[] args) {
     try (JavaSparkContext spark = new JavaSparkContext()) {
       long began = System.nanoTime();
-      if (args[0].equals("kmeans")) {
-        kMeans(spark, args[1], Integer.parseInt(args[2]));
-      } else if (args[0].equals("sort")) {
-        readPairs(spark, args[1]).sortByKey(true, PARTITIONS)
+      switch (args[0]) {
+        case "kmeans" -> kMeans(spark, args[1], Integer.parseInt(args[2]));
+        case "regression" -> regression(spark, args[1], Integer.parseInt(args[2]), Gradient.parse(args[3]));
+        case "empty" -> emptyTasks(spark, Integer.parseInt(args[1]), Integer.parseInt(args[2]));
+        case "wordcount" -> spark.textFile(args[1]).flatMap(line -> Arrays.asList(line.split(" ")).iterator())
+            .mapToPair(word -> new Tuple2<>(word, 1L)).reduceByKey(Long::sum)
             .map(pair -> pair._1 + "\t" + pair._2).saveAsTextFile(args[2]);
-      } else {
-        readPairs(spark, args[1]).join(readPairs(spark, args[2]), PARTITIONS)
+        case "sort" -> readPairs(spark, args[1]).sortByKey(true, PARTITIONS)
+            .map(pair -> pair._1 + "\t" + pair._2).saveAsTextFile(args[2]);
+        case "join" -> readPairs(spark, args[1]).join(readPairs(spark, args[2]), PARTITIONS)
             .map(pair -> pair._1 + "\t" + pair._2._1 + "\t" + pair._2._2).saveAsTextFile(args[3]);
+        default -> throw new IllegalArgumentException("no program " + args[0]);
       }
       print("seconds", (System.nanoTime() - began) / 1e9);
     }

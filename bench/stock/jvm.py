@@ -1,0 +1,78 @@
+"""What stock Hadoop and stock Spark have in common: where they are installed, and their JVMs."""
+import os
+import pathlib
+import re
+import subprocess
+import time
+from collections.abc import Callable
+from typing import Any
+
+from harness.bench import Bench
+from harness.measure import Failed, run
+
+CACHE = pathlib.Path(os.environ.get("TUSK_COMPAT_CACHE")
+                     or pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache", "tusk-compat"))
+SOURCES = pathlib.Path(__file__).resolve().parent
+
+
+def installed(bench: Bench, name: str, pattern: str) -> pathlib.Path:
+    """Finds a file that tests/compat/install.sh has fetched, and notes the version in its name and Java's."""
+    found = sorted(CACHE.glob(pattern))
+    if not found:
+        raise Failed(f"no {name} below {CACHE}: run tests/compat/install.sh")
+    if name not in bench.stock_versions:
+        bench.stock_versions[name] = found[-1].stem.rsplit("-", 1)[1]
+        bench.stock_versions["Java"] = run(["java", "--version"]).stdout.split()[1]
+    return found[-1]
+
+
+def compile_jar(bench: Bench, class_path: str, *sources: str) -> pathlib.Path:
+    folder = bench.new_folder("jar")
+    run(["javac", "-proc:none", "-cp", class_path, "-d", folder / "classes", *(SOURCES / name for name in sources)])
+    run(["jar", "cf", folder / "programs.jar", "-C", folder / "classes", "."])
+    return folder / "programs.jar"
+
+
+def figures(name: str, output: str) -> list[float]:
+    """The numbers in the lines "NAME NUMBER" that a program has printed."""
+    return [float(text) for text in re.findall(rf"^{name} (\S+)$", output, re.MULTILINE)]
+
+
+class Daemons:
+    """Processes with their logs in one folder."""
+
+    def __init__(self, folder: pathlib.Path) -> None:
+        self.folder = folder
+        self.processes: dict[str, subprocess.Popen[bytes]] = {}
+
+    def start(self, name: str, command: list[Any], env: dict[str, str]) -> None:
+        with open(self.folder / f"{name}.log", "w") as log:
+            self.processes[name] = subprocess.Popen([str(word) for word in command], env=env, cwd=self.folder,
+                                                    stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+
+    def kill(self, *names: str) -> None:
+        for name in names:
+            process = self.processes.pop(name)
+            process.kill()
+            process.wait()
+
+    def kill_all(self) -> None:
+        self.kill(*self.processes)
+
+    def pids(self) -> list[int]:
+        return [process.pid for process in self.processes.values()]
+
+    def wait_until(self, condition: Callable[[], bool], what: str) -> None:
+        """A page that does not answer yet counts as false. Fails with its log when a daemon has ended."""
+        deadline = time.monotonic() + 600
+        while time.monotonic() < deadline:
+            try:
+                if condition():
+                    return
+            except (OSError, LookupError, ValueError):
+                pass
+            for name, process in self.processes.items():
+                if process.poll() is not None:
+                    raise Failed(f"the stock {name} has ended:\n{(self.folder / f'{name}.log').read_text()[-3000:]}")
+            time.sleep(0.2)
+        raise Failed(f"did not come true within 600 s: {what}")
