@@ -63,7 +63,14 @@ function(tusk_integration_needs)
   add_dependencies(integration_tests ${ARGN})
 endfunction()
 
-# LABELS: unit (milliseconds, no process, no sleep), integration (real processes), compat (stock clients).
+# What is tested is built as it ships; the tests' own code is compiled once and run once.
+function(tusk_test_code target)
+  target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
+  target_link_libraries(${target} PRIVATE GTest::gmock)
+  tusk_precompiled(${target} tests)
+endfunction()
+
+# LABELS: unit (no process, no sleep), integration (real processes), compat (stock clients).
 function(tusk_test name)
   if(NOT TUSK_TESTS)
     return()
@@ -75,9 +82,7 @@ function(tusk_test name)
   add_executable(${name} ${ARG_SRCS})
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
   target_link_libraries(${name} PRIVATE ${ARG_DEPS} GTest::gmock_main)
-  # What is tested is built as it ships; the tests' own code is compiled once and run once.
-  target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)
-  tusk_precompiled(${name} tests)
+  tusk_test_code(${name})
   set(alone ON)  # those on real processes find free ports and let them go before they use them
   if(ARG_LABELS STREQUAL unit)
     set(alone OFF)
@@ -91,7 +96,7 @@ function(tusk_test name)
   math(EXPR timeout "${ARG_TIMEOUT} * ${TUSK_SLOWDOWN}")
   gtest_discover_tests(
     ${name} DISCOVERY_MODE PRE_TEST PROPERTIES LABELS "${ARG_LABELS}" TIMEOUT ${timeout} RUN_SERIAL ${alone}
-                                               ENVIRONMENT "TUSK_SLOWDOWN=${TUSK_SLOWDOWN}")
+                                               COST ${ARG_TIMEOUT} ENVIRONMENT "TUSK_SLOWDOWN=${TUSK_SLOWDOWN}")
 endfunction()
 
 # tusk_proto(name PROTOS a.proto b.proto DEPS other_proto): messages only, lite runtime.

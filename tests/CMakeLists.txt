@@ -10,15 +10,22 @@ function(tusk_shell_test name script)
   if(DEFINED ENV{TUSK_DEEP} AND NOT TUSK_SANITIZE)
     math(EXPR timeout "${timeout} * 15")
   endif()
-  # With `ctest -j` tests run side by side, but one that judges figures has the machine for itself.
-  file(STRINGS ${script} judges REGEX compares_figures)
-  if(judges)
+  # Tests run side by side, but one whose head has a line "# ALONE: why" has the machine for itself.
+  file(STRINGS ${script} alone REGEX "^# ALONE: ")
+  if(alone)
     set_tests_properties(${name} PROPERTIES RUN_SERIAL ON)
   endif()
+  # ctest begins with the highest cost, so that no long test is left to run by itself at the end.
   set_tests_properties(
-    ${name} PROPERTIES LABELS "${ARG_LABELS}" TIMEOUT ${timeout} SKIP_RETURN_CODE 77
+    ${name} PROPERTIES LABELS "${ARG_LABELS}" TIMEOUT ${timeout} COST ${ARG_TIMEOUT} SKIP_RETURN_CODE 77
                        ENVIRONMENT "TUSK_BIN=${PROJECT_BINARY_DIR}/bin;TUSK_SLOWDOWN=${TUSK_SLOWDOWN}")
 endfunction()
+
+# clang-tidy needs the generated headers, and fills the time for which the tests on real processes wait.
+if(TUSK_UNITY AND NOT TUSK_SANITIZE)
+  add_test(NAME lint.clang_tidy COMMAND python3 ${PROJECT_SOURCE_DIR}/scripts/tidy.py ${PROJECT_BINARY_DIR})
+  set_tests_properties(lint.clang_tidy PROPERTIES LABELS lint TIMEOUT 1800 COST 1800 SKIP_RETURN_CODE 77)
+endif()
 
 # The libraries with planted bugs (common/fault/planted_bug.h) are compiled once more with these bugs in
 # them, as planted_NAME. A program that links such objects takes nothing from the library that ships.

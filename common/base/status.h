@@ -156,7 +156,7 @@ TUSK_DECLARE_ERROR(Unauthenticated, kUnauthenticated)
 #undef TUSK_DECLARE_ERROR
 
 // "open /a/b: No such file or directory", with the code that fits `error_number`.
-Status ErrnoError(std::string_view what, int error_number);
+TUSK_EXPORT Status ErrnoError(std::string_view what, int error_number);
 
 namespace internal {
 // Ends the process. Apart from the template, so that each type of value does not bring the text along.

@@ -4,4 +4,6 @@ tusk_library(
        task_service.cc workers.cc
   DEPS mapreduce_formats mapreduce_api mapreduce_plan common_net common_process common_base)
 
+# It runs on workers as a job does, so it may load no library but libtusk: of common/base it can use only
+# what libtusk exports.
 tusk_program(tusk-python SRCS python_main.cc DEPS Tusk::tusk common_archive)

@@ -1,21 +1,33 @@
-# Fuzz targets: only in a build with libFuzzer (preset fuzz); `ninja fuzzers` makes them and no
-# more than what they link.
-if(NOT TUSK_FUZZ)
-  return()
-endif()
-
+# Fuzz targets. With libFuzzer (preset fuzz) `ninja fuzzers` makes them and no more than what they link.
+# In every other build each is a unit test that runs the target's seeds, so that no target can rot.
 add_custom_target(fuzzers)
+if(NOT TUSK_FUZZ)
+  add_library(fuzz_replay OBJECT replay_seeds.cc)
+  target_link_libraries(fuzz_replay PRIVATE common_base)
+  tusk_precompiled(fuzz_replay standard)
+endif()
 
 # tusk_fuzzer(name [SRCS ...] DEPS ...): <name>_fuzz.cc, with SRCS, becomes the program fuzz/<name>.
 function(tusk_fuzzer name)
   cmake_parse_arguments(ARG "" "" "SRCS;DEPS" ${ARGN})
-  add_executable(fuzz_${name} EXCLUDE_FROM_ALL ${name}_fuzz.cc fuzz_target.cc ${ARG_SRCS})
+  add_executable(fuzz_${name} ${name}_fuzz.cc ${ARG_SRCS})
   set_target_properties(fuzz_${name} PROPERTIES OUTPUT_NAME ${name} RUNTIME_OUTPUT_DIRECTORY
                                                                     ${PROJECT_BINARY_DIR}/fuzz)
-  target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
   target_link_libraries(fuzz_${name} PRIVATE ${ARG_DEPS} tusk_spdlog protobuf::libprotobuf-lite
                                              common_base)
   add_dependencies(fuzzers fuzz_${name})
+  if(TUSK_FUZZ)
+    target_sources(fuzz_${name} PRIVATE fuzz_target.cc)
+    set_source_files_properties(fuzz_target.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+    target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
+  else()
+    target_link_libraries(fuzz_${name} PRIVATE fuzz_replay)
+    tusk_test_code(fuzz_${name})
+    add_dependencies(unit_tests fuzz_${name})
+    add_test(NAME fuzz.${name}_takes_its_seeds COMMAND fuzz_${name})
+    math(EXPR timeout "60 * ${TUSK_SLOWDOWN}")
+    set_tests_properties(fuzz.${name}_takes_its_seeds PROPERTIES LABELS unit TIMEOUT ${timeout})
+  endif()
 endfunction()
 
 tusk_fuzzer(archive DEPS common_archive common_testing)
@@ -27,9 +39,7 @@ tusk_fuzzer(datatransfer DEPS datanode_transfer common_testing GTest::gmock)
 tusk_fuzzer(edits DEPS namenode_namesystem common_testing GTest::gmock)
 tusk_fuzzer(image DEPS namenode_namesystem common_testing GTest::gmock)
 tusk_fuzzer(inside_links DEPS common_grpc_datanode_link yarnlite_node_link common_rpc)
-tusk_fuzzer(journal SRCS ${PROJECT_SOURCE_DIR}/namenode/journal/server/journal_codec.cc
-                         ${PROJECT_SOURCE_DIR}/namenode/journal/server/line_frame.cc
-            DEPS namenode_journal common_grpc common_net proto_tusk_journal common_testing GTest::gmock)
+tusk_fuzzer(journal DEPS namenode_journal_server common_testing)
 tusk_fuzzer(local_file_service DEPS yarnlite_nodemanager common_testing)
 tusk_fuzzer(mapreduce_shuffle DEPS yarnlite_nodemanager common_testing)
 tusk_fuzzer(replica_files DEPS datanode_storage common_testing GTest::gmock)
@@ -38,4 +48,4 @@ tusk_fuzzer(rpc_server DEPS common_rpc common_testing)
 tusk_fuzzer(sasl DEPS common_security common_grpc yarnlite_wire common_testing)
 tusk_fuzzer(sequence_file DEPS mapreduce_formats)
 tusk_fuzzer(task_protocol DEPS mapreduce_link mapreduce_job_codec mapreduce_job_page mapreduce_shuffle)
-tusk_fuzzer(tracking_url SRCS ${PROJECT_SOURCE_DIR}/yarnlite/resourcemanager/web/tracking_url.cc DEPS common_net)
+tusk_fuzzer(tracking_url DEPS yarnlite_resourcemanager_web)

@@ -78,6 +78,7 @@ class Server {
   }
 
   void Work() {
+    ServerLoop::current = &loop_;
     do {
       loop_.io.restart();
     } while (loop_.io.poll() + static_cast<size_t>(executor_.RunAll()) > 0);

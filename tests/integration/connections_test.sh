@@ -4,6 +4,7 @@
 #
 #   TUSK_IDLE   idle connections per port; otherwise 3000, and 10000 with TUSK_DEEP, in the deep check
 # TIMEOUT: 240 s
+# ALONE: it compares rates of calls.
 . "$(dirname "$0")/../lib/cluster.sh"
 deep=${TUSK_DEEP:+10000}
 idle=${TUSK_IDLE:-${deep:-3000}}

@@ -2,6 +2,7 @@
 # With one replica of each block on one of three workers, word count's map tasks read their block
 # through a passed descriptor on the worker that has it: counted, not guessed.
 # TIMEOUT: 120 s
+# ALONE: a task waits only so long for a slot beside its block.
 . "$(dirname "$0")/../lib/cluster.sh"
 . "$(dirname "$0")/../lib/jobs.sh"
 start_cluster --workers 3 -D dfs.replication=1 -D dfs.blocksize=1m

@@ -1,0 +1,102 @@
+#!/usr/bin/env python3
+"""tidy.py BUILD_DIR: runs clang-tidy, with the checks of .clang-tidy, on the C++ files newer than this check.
+
+These are the files added after the commit OLDER, tests too. BUILD_DIR is a finished unity build with tests: it
+has the generated headers and each file's options. Most of clang-tidy's time goes into the standard library's
+headers, so the files of one target are looked at together, as the build compiles them.
+
+Exit code 1: something was found. 77: clang-tidy or the history is missing; with TUSK_REQUIRE_COMPAT=1 that is 1.
+"""
+import collections
+import json
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parent.parent
+OLDER = "4dca78a"
+CLANG_TIDY = "clang-tidy-19"
+# The compiler has to refuse these, and those of a release stay as their authors wrote them.
+LEFT_OUT = re.compile(r"tests/out_of_tree/refused|tests/released/")
+
+# The definitions and include paths of a compiler's command line.
+Options = tuple[str, ...]
+
+
+def git(*arguments: str) -> list[str]:
+    return subprocess.run(["git", *arguments], cwd=ROOT, check=True, capture_output=True, text=True).stdout.splitlines()
+
+
+def newer_files() -> set[Path]:
+    """A file that was only moved is as old as it was before."""
+    added = git("diff", "--name-only", "--find-renames", "--diff-filter=A", OLDER, "--", "*.cc", "*.h")
+    untracked = git("ls-files", "--others", "--exclude-standard", "*.cc", "*.h")
+    return {ROOT / name for name in added + untracked if not LEFT_OUT.match(name)}
+
+
+def batches(build: Path, files: set[Path]) -> list[tuple[Options, list[Path]]]:
+    """Groups `files` into what can be compiled as one, each group with the options that it needs."""
+    common = ("-std=c++20", f"-I{ROOT}", f"-I{ROOT}/include", "-isystem", str(build), "-DSPDLOG_COMPILED_LIB",
+              "-DSPDLOG_FMT_EXTERNAL", "-DBOOST_ASIO_HAS_CO_AWAIT=1", "-DBOOST_ASIO_HAS_STD_COROUTINE=1")
+    left = set(files)
+    found: list[tuple[Options, list[Path]]] = []
+    for entry in json.loads((build / "compile_commands.json").read_text()):
+        unit = Path(entry["file"])
+        if not unit.name.startswith("unity_"):
+            continue
+        sources = [path for name in re.findall(r'#include "(.*)"', unit.read_text()) if (path := Path(name)) in left]
+        if sources:
+            left -= set(sources)
+            definitions = tuple(word for word in shlex.split(entry["command"]) if word.startswith("-D"))
+            found.append((common + definitions, sources))
+    # A header goes with the sources of its folder, or else with the other such headers of its top folder.
+    loose: dict[str, list[Path]] = collections.defaultdict(list)
+    for path in sorted(left):
+        beside = [group for _, group in found if group[0].parent == path.parent]
+        if path.suffix != ".h":
+            found.append((common, [path]))
+        elif beside:
+            beside[0].insert(0, path)
+        else:
+            loose[path.relative_to(ROOT).parts[0]].append(path)
+    return found + [(common, headers) for headers in loose.values()]
+
+
+def findings(options: Options, group: list[Path]) -> str:
+    """Returns what clang-tidy says about the files of `group`; nothing if they are clean."""
+    with tempfile.NamedTemporaryFile("w", suffix=".cc") as unit:
+        unit.writelines(f'#include "{path}"\n' for path in group)
+        unit.flush()
+        names = "|".join(re.escape(str(path.relative_to(ROOT))) for path in group)
+        done = subprocess.run(
+            [CLANG_TIDY, "--quiet", f"--config-file={ROOT}/.clang-tidy", f"--header-filter=/({names})$", unit.name,
+             "--", "-w", *options], capture_output=True, text=True, check=False)
+    return "" if done.returncode == 0 else done.stdout or done.stderr
+
+
+def skip(reason: str) -> int:
+    print(f"tidy: {reason}")
+    return 1 if os.environ.get("TUSK_REQUIRE_COMPAT") == "1" else 77
+
+
+def main() -> int:
+    if len(sys.argv) != 2:
+        sys.exit(__doc__)
+    if shutil.which(CLANG_TIDY) is None:
+        return skip(f"{CLANG_TIDY} is not installed: apt-get install {CLANG_TIDY}")
+    try:
+        files = newer_files()
+    except (subprocess.CalledProcessError, FileNotFoundError):
+        return skip(f"this tree has no commit {OLDER}, so it cannot tell new files from old: git fetch --unshallow")
+    said = [findings(options, group) for options, group in batches(Path(sys.argv[1]).resolve(), files)]
+    print("".join(said) + f"tidy: {len(files)} files in {len(said)} runs")
+    return 1 if any(said) else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
