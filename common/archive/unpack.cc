@@ -150,7 +150,7 @@ class EntryWriter {
   Status WriteFile(const ArchiveEntry& entry, const std::string& path) {
     const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (fd < 0) return ErrnoError("create", errno);
-    const Status filled = Fill(entry, fd);
+    Status filled = Fill(entry, fd);
     if (::close(fd) != 0 && filled.ok()) return ErrnoError("write", errno);
     return filled;
   }

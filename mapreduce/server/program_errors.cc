@@ -70,7 +70,7 @@ std::string WhyItTerminates() {
     return error.what();
   } catch (const std::exception& error) {
     line.append(": ").append(std::string_view(error.what()).substr(0, kLongestMessage));
-  } catch (...) {  // Its type is all that is known.
+  } catch (...) {  // NOLINT(bugprone-empty-catch): its type is all that is known.
   }
   std::ranges::replace(line, '\n', ' ');
   return line;

@@ -63,7 +63,7 @@ Status XmlInput::Reader::Open(TaskContext& task, const JobOptions& options,
 
 StatusOr<bool> XmlInput::Reader::Next(std::string_view* key, std::string_view* value) {
   *value = {};
-  const StatusOr<bool> more = records_->Next(key);
+  StatusOr<bool> more = records_->Next(key);
   if (!more.ok()) return more.status().WithContext(split_.path);
   return more;
 }

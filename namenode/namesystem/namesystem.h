@@ -239,7 +239,7 @@ class Namesystem {
   Status SetRetired(std::vector<std::string> entries) EXCLUDES(mu_);
   // `changed` runs at once, and then on the background executor whenever an edit has changed the
   // retired workers. There is one such listener.
-  void OnDecisions(std::function<void()> changed) EXCLUDES(mu_);
+  void OnDecisions(const std::function<void()>& changed) EXCLUDES(mu_);
   // Whether safe mode is on afterwards. It changes at once, and is logged as soon as that can be done.
   StatusOr<bool> SetSafeMode(const Caller& caller, SafeModeAction action);
   // Only reads are answered: too few blocks are reported, the administrator said so, or the disk is

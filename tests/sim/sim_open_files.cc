@@ -35,7 +35,7 @@ void SimOpenFiles::Ask(const Call& call, Done done) {
                       .client_id = "open-file-writer",
                       .call_id = ++calls_};
   Try([=](Namesystem* ns, const std::function<void(SimAnswer)>& reply) { reply(call(caller, ns)); },
-      done);
+      std::move(done));
 }
 
 void SimOpenFiles::Try(const SimCall& call, const Done& done) {

@@ -46,7 +46,7 @@ std::optional<std::string> DidNotFit(const ModeFigures& disk, const ModeFigures&
 }
 
 std::string NoSingleCause(const ModeFigures& slow, const ModeFigures& fast) {
-  const std::string sentence = "No single cause that was measured explains most of it.";
+  std::string sentence = "No single cause that was measured explains most of it.";
   const auto worst = std::ranges::max_element(slow.phases, {}, [&](const auto& phase) {
     return phase.seconds - fast.PhaseSeconds(phase.name);
   });

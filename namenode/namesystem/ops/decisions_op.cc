@@ -15,7 +15,7 @@ OperatorDecisions Namesystem::decisions() const {
   return state_.decisions;
 }
 
-void Namesystem::OnDecisions(std::function<void()> changed) {
+void Namesystem::OnDecisions(const std::function<void()>& changed) {
   {
     WriterLock lock(mu_);
     on_decisions_ = changed;
