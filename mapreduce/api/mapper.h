@@ -22,6 +22,10 @@ template <class T>
 using Argument =
     std::conditional_t<std::is_trivially_copyable_v<T> && sizeof(T) <= 16, T, const T&>;
 
+// Each form of Map hides the others on purpose: only the one that a program overrides is called.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Woverloaded-virtual"
+
 namespace internal {
 
 // Small values may be taken by reference, too: `override` finds these forms. A class of its own
@@ -57,5 +61,7 @@ class Mapper : public internal::MapValueReference<K1, V1, EmitContext<K2, V2>> {
   }
   virtual void Cleanup(Context& /*context*/) {}
 };
+
+#pragma GCC diagnostic pop
 
 }  // namespace tusk

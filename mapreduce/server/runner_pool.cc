@@ -183,9 +183,10 @@ void RunnerPool::LookForRoom() {
   const TimePoint now = Clock::Real()->Now();
   {
     MutexLock lock(mu_);
-    const bool waits = std::ranges::any_of(asks_, [&](const auto& ask) {
-      return nodes_.at(ask.second.host).running == 0 && now - ask.second.since >= look_every_;
-    });
+    bool waits = false;
+    for (const auto& [id, ask] : asks_) {
+      waits = waits || (nodes_.at(ask.host).running == 0 && now - ask.since >= look_every_);
+    }
     if (stopping_ || !waits || now < next_look_) return;
     next_look_ = now + look_every_;
     look_every_ = std::min(2 * look_every_, kLongestLook);
