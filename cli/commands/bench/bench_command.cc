@@ -17,6 +17,7 @@
 #include "cli/commands/bench/skew_bench.h"
 #include "cli/option_parser.h"
 #include "client/file_system.h"
+#include "client/glob.h"
 #include "common/base/text.h"
 
 namespace tusk::cli {
@@ -38,6 +39,10 @@ void ShowBenchProgress(const std::string& text) {
   } else if (!text.empty()) {
     std::fprintf(stderr, "%s\n", text.c_str());
   }
+}
+
+void WarnOfOption(const Invocation& invocation, const std::string& warning) {
+  std::fprintf(stderr, "%s: warning: %s\n", invocation.program.c_str(), warning.c_str());
 }
 
 StatusOr<ModesReport> CompareModesOn(const ModesDisks& disks, const ModesOptions& options,
@@ -71,6 +76,11 @@ StatusOr<std::vector<ModesReport>> CompareModes(const Invocation& invocation,
   // Before an hour of running, not after it.
   if (!options.report.empty()) RETURN_IF_ERROR(WriteLocalFile(options.report, ""));
   ASSIGN_OR_RETURN(const auto file_system, FileSystem::Connect(invocation.conf));
+  if (client::HasGlob(options.input) && file_system->GetContentSummary(options.input).ok()) {
+    WarnOfOption(invocation, "--input " + options.input +
+                                 " is read as a pattern; for the file of that name, put \\ before "
+                                 "each of * ? [ {");
+  }
   ASSIGN_OR_RETURN(const auto runner,
                    ProgramRunner::Create(invocation.conf, ProgramDir() + "/examples"));
   std::vector<std::unique_ptr<ModesDisks>> kinds;
@@ -93,6 +103,7 @@ int RunModes(Invocation& invocation) {
     std::fputs(kModesUsage, stdout);
     return kExitOk;
   }
+  for (const std::string& warning : options->warnings) WarnOfOption(invocation, warning);
   const auto reports = CompareModes(invocation, *options);
   if (!reports.ok()) {
     ShowBenchProgress("");

@@ -4,6 +4,7 @@
 
 #include "cli/commands/bench/zipf_text.h"
 #include "common/base/quantity.h"
+#include "mapreduce/formats/file_input.h"
 
 namespace tusk::cli {
 namespace {
@@ -21,14 +22,23 @@ std::string BenchInputs::PathOf(const char* kind, int64_t size) const {
 StatusOr<BenchInput> BenchInputs::Described(const std::string& path, const std::string& what) {
   ASSIGN_OR_RETURN(const ContentSummary summary, file_system_->GetContentSummary(path));
   BenchInput input;
-  input.path = path;
+  input.paths = {path};
   input.bytes = summary.length;
   input.description = BytesText(summary.length) + " of " + what + ", " + path;
   return input;
 }
 
-StatusOr<BenchInput> BenchInputs::Given(const std::string& path) {
-  return Described(path, "text");
+StatusOr<BenchInput> BenchInputs::Given(const std::string& list) {
+  const auto options = mapreduce::JobOptions().Over([this](std::string_view key) {
+    const auto value = runner_->configuration().GetRaw(key);
+    return value.ok() ? *value : std::nullopt;
+  });
+  BenchInput input;
+  input.paths = mapreduce::InputPaths(*file_system_, list);
+  ASSIGN_OR_RETURN(const auto files, mapreduce::ListInput(*file_system_, input.paths, options));
+  for (const FileEntry& file : files) input.bytes += file.status.length;
+  input.description = BytesText(input.bytes) + " of text, " + list;
+  return input;
 }
 
 // Under another name until it is whole.

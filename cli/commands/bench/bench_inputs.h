@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "cli/commands/bench/program_runner.h"
 #include "client/file_system.h"
@@ -18,8 +19,8 @@
 namespace tusk::cli {
 
 struct BenchInput {
-  std::string path;
-  std::string description;  // "64.0 MB of text, /user/x/..."
+  std::vector<std::string> paths;  // The arguments that name it to a program.
+  std::string description;         // "64.0 MB of text, /user/x/..."
   int64_t bytes = 0;
   int64_t records = 0;  // rows, where it has them
 };
@@ -38,8 +39,9 @@ class BenchInputs {
   StatusOr<BenchInput> Text(int64_t bytes);
   StatusOr<BenchInput> Records(int64_t bytes);  // of 100 bytes
   StatusOr<BenchInput> Points(int64_t bytes);   // lines of some 97 bytes
-  // One that the user gave.
-  StatusOr<BenchInput> Given(const std::string& path);
+  // A text that the user gave: files, folders or patterns, separated by commas. Its size is that of
+  // the files which a job reads of them.
+  StatusOr<BenchInput> Given(const std::string& list);
 
  private:
   std::string PathOf(const char* kind, int64_t size) const;

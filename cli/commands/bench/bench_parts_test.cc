@@ -45,6 +45,28 @@ TEST(ModesOptionsTest, ComparesWithAHardDiskUnlessAnotherIsNamed) {
   EXPECT_FALSE(ParseModesOptions({"--explain", "--json"}).ok());
 }
 
+TEST(ModesOptionsTest, TakesASizeInMegabytesOrShowsTheForm) {
+  ASSERT_OK_AND_ASSIGN(const ModesOptions options, ParseModesOptions({"--size", "16MB"}));
+  EXPECT_EQ(options.size_bytes, 16 << 20);
+  EXPECT_THAT(ParseModesOptions({"--size", "1.5m"}).status().message(),
+              ::testing::HasSubstr("a whole number and k, m, g or t"));
+}
+
+TEST(ModesOptionsTest, WarnsOfOptionsWithoutEffect) {
+  const auto warnings = [](const std::vector<std::string>& args) {
+    return ParseModesOptions(args).value().warnings;
+  };
+  EXPECT_THAT(warnings({"--input=/a", "--size=1m", "--iterations=2", "--report=r"}), ElementsAre());
+  EXPECT_THAT(warnings({"--report=", "--input="}),
+              ElementsAre("--report is not used: it names no file",
+                          "--input is not used: it names no path"));
+  EXPECT_THAT(warnings({"--program=lr", "--input=/a"}),
+              ElementsAre("--input is not used: it is for wordcount, and lr generates its input"));
+  EXPECT_THAT(warnings({"--program=wordcount", "--input=/a", "--size=1m", "--iterations=2"}),
+              ElementsAre("--size is not used: wordcount reads all of --input",
+                          "--iterations is not used: only lr has iterations"));
+}
+
 TEST(ModesOptionsTest, RefusesWhatItDoesNotKnow) {
   const std::vector<std::vector<std::string>> bad = {
       {"--program", "grep"}, {"--size", "many"},     {"--size", "10"}, {"--iterations", "0"},

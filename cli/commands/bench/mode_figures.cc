@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <numeric>
 
 #include "common/base/text.h"
 
@@ -65,9 +66,8 @@ std::vector<ModeFigures::Phase> PhasesOf(const mapreduce::ProgramStatus& status,
 double ModeFigures::LaterIteration() const {
   if (iterations.size() < 2) return 0;
   std::vector<double> later(iterations.begin() + 1, iterations.end());
-  const auto middle = later.begin() + static_cast<ptrdiff_t>(later.size() / 2);
-  std::nth_element(later.begin(), middle, later.end());
-  return *middle;
+  std::ranges::sort(later);
+  return std::midpoint(later[(later.size() - 1) / 2], later[later.size() / 2]);
 }
 
 bool ModeFigures::CacheOverflowed() const {
@@ -81,6 +81,27 @@ double ModeFigures::PhaseSeconds(std::string_view name) const {
     if (phase.name == name) return phase.seconds;
   }
   return 0;
+}
+
+ModeFigures MedianRun(std::vector<ModeFigures> runs) {
+  std::ranges::sort(runs, {}, &ModeFigures::wall_seconds);
+  ModeFigures median = runs[(runs.size() - 1) / 2];
+  const ModeFigures& upper = runs[runs.size() / 2];  // It is the same run if their number is odd.
+  const auto average = [](auto& time, auto other) { time = std::midpoint(time, other); };
+  average(median.wall_seconds, upper.wall_seconds);
+  for (ModeFigures::Phase& phase : median.phases) {
+    average(phase.seconds, upper.PhaseSeconds(phase.name));
+  }
+  for (size_t i = 0; i < std::min(median.iterations.size(), upper.iterations.size()); ++i) {
+    average(median.iterations[i], upper.iterations[i]);
+  }
+  average(median.cpu_ms, upper.cpu_ms);
+  average(median.disks.seconds, upper.disks.seconds);
+  average(median.disks.expected_seconds, upper.disks.expected_seconds);
+  average(median.disks.busiest_seconds, upper.disks.busiest_seconds);
+  median.shortest_seconds = runs.front().wall_seconds;
+  median.longest_seconds = runs.back().wall_seconds;
+  return median;
 }
 
 std::vector<double> IterationsIn(std::string_view output) {

@@ -84,6 +84,10 @@ struct ModeFigures {
   static constexpr std::string_view kEnds = "program ends";
 };
 
+// Returns the run with the median wall time. Of an even number of runs, each time is the mean of the
+// two in the middle, and the counts are those of the faster of them. `runs` must not be empty.
+ModeFigures MedianRun(std::vector<ModeFigures> runs);
+
 // Seconds of the lines "tusk-iteration N SECONDS" that a program printed, in their order.
 std::vector<double> IterationsIn(std::string_view output);
 

@@ -16,13 +16,9 @@ int Splits(const ModesOptions& options, const ClusterSize& cluster) {
       std::clamp<int64_t>(options.size_bytes / kSmallest, 1, std::max(2, cluster.vcores)));
 }
 
-// Of the runs of one way: the one whose wall time is the median.
-ModeFigures Median(std::vector<ModeFigures> runs) {
-  std::ranges::sort(runs, {}, &ModeFigures::wall_seconds);
-  ModeFigures median = runs[(runs.size() - 1) / 2];
-  median.shortest_seconds = runs.front().wall_seconds;
-  median.longest_seconds = runs.back().wall_seconds;
-  return median;
+// Returns the title under which the summary shows that way.
+const std::string& TitleOfWay(const std::vector<WayGroup>& groups, size_t way) {
+  return std::ranges::find_if(groups, [way](const WayGroup& g) { return way <= g.last; })->title;
 }
 
 }  // namespace
@@ -134,7 +130,8 @@ StatusOr<ModesComparison> ModesBench::RunPlan(const Plan& plan) {
     for (size_t w = 0; w < plan.ways.size(); ++w) {
       const Way& way = plan.ways[w];
       const std::string output = directory_ + "/" + way.program + "-" + std::to_string(++outputs_);
-      std::vector<std::string> args = {plan.input.path, output};
+      std::vector<std::string> args = plan.input.paths;
+      args.push_back(output);
       args.insert(args.end(), plan.more_args.begin(), plan.more_args.end());
       const auto job = [&] {
         return runner_->Run(way.program, args,
@@ -143,7 +140,7 @@ StatusOr<ModesComparison> ModesBench::RunPlan(const Plan& plan) {
       };
       ASSIGN_OR_RETURN(ModeFigures ran, disks_->Measure(job));
       ran.label = way.label;
-      say_(ran.Way() + ": " + SecondsText(ran.wall_seconds));
+      say_(TitleOfWay(plan.groups, w) + ", " + way.label + ": " + SecondsText(ran.wall_seconds));
       figures[w].push_back(std::move(ran));
       if (reference.empty()) {
         reference = output;
@@ -153,7 +150,7 @@ StatusOr<ModesComparison> ModesBench::RunPlan(const Plan& plan) {
     }
   }
   if (plan.validate) RETURN_IF_ERROR(Validate(plan, reference, &comparison));
-  for (auto& runs : figures) comparison.ways.push_back(Median(std::move(runs)));
+  for (auto& runs : figures) comparison.ways.push_back(MedianRun(std::move(runs)));
   for (const WayGroup& group : plan.groups) {
     for (size_t w = group.first; w < group.last; ++w) {
       const auto sentences =

@@ -1,6 +1,9 @@
 #include "cli/commands/bench/modes_options.h"
 
+#include <optional>
+
 #include "cli/option_parser.h"
+#include "common/base/text.h"
 #include "common/config/configuration.h"
 #include "common/io/slow_disk.h"
 
@@ -18,6 +21,21 @@ std::vector<BenchProgram> ProgramsNamed(const std::string& name) {
   return {kWordCount, kSort, kLogisticRegression};
 }
 
+// Takes "16m", and "16MB" as the summary writes it.
+StatusOr<int64_t> ParseInputSize(const std::string& value) {
+  std::string text = ToLower(value);
+  if (text.ends_with('b')) text.pop_back();
+  const auto size = ParseSize(text);
+  if (!size.ok()) {
+    return InvalidArgumentError("--size " + value +
+                                ": expected a whole number and k, m, g or t, such as 1536k or 64m");
+  }
+  if (*size < kMinSize || *size > kMaxSize) {
+    return InvalidArgumentError("--size " + value + ": expected a size from 1m to 1t");
+  }
+  return *size;
+}
+
 }  // namespace
 
 const char* const kModesUsage =
@@ -30,7 +48,8 @@ running cluster and checks that the results agree; the exit code is 1 if they do
 Logistic regression (lr) runs as a chain of MapReduce jobs, and as an RDD program in both modes.
 
   --size           of each input; inputs are kept below tusk-bench in your home directory
-  --input          a text of your own in the DFS, for word count
+  --input          a text of your own in the DFS, for word count: files, folders or patterns,
+                   separated by commas
   --disk           makes each worker's disk as slow as a hard disk; hdd is 150MB/s,8ms
   --compare-disks  shows this machine's disk and the slow one side by side
   --runs           repeats each run and takes the median, which tells a small gain from chance
@@ -43,13 +62,19 @@ Logistic regression (lr) runs as a chain of MapReduce jobs, and as an RDD progra
 StatusOr<ModesOptions> ParseModesOptions(const std::vector<std::string>& args) {
   ModesOptions options;
   std::string program = "all";
-  const auto set_size = [&](const std::string& value) {
-    const auto size = ParseSize(value);
-    if (!size.ok() || *size < kMinSize || *size > kMaxSize) {
-      return InvalidArgumentError("--size " + value + ": expected a size from 1m to 1t");
-    }
-    options.size_bytes = *size;
+  std::optional<int64_t> size;
+  int iterations = 0;
+  std::optional<std::string> input;
+  std::optional<std::string> report;
+  const auto set_size = [&](const std::string& value) -> Status {
+    ASSIGN_OR_RETURN(size, ParseInputSize(value));
     return Status::Ok();
+  };
+  const auto set_text = [](std::optional<std::string>* out) {
+    return [out](const std::string& value) {
+      *out = value;
+      return Status::Ok();
+    };
   };
   const auto set_disk = [&](const std::string& value) -> Status {
     options.disk = value;
@@ -58,18 +83,37 @@ StatusOr<ModesOptions> ParseModesOptions(const std::vector<std::string>& args) {
   const Syntax syntax{
       .options = {Option::Choice("--program", {"wordcount", "sort", "lr", "all"}, &program),
                   {"--size", set_size},
-                  Option::Number("--iterations", 1, 1000, &options.iterations),
+                  Option::Number("--iterations", 1, 1000, &iterations),
                   Option::Number("--runs", 1, 99, &options.runs),
-                  Option::Text("--input", &options.input),
+                  {"--input", set_text(&input)},
                   {"--disk", set_disk},
                   Option::Flag("--compare-disks", &options.compare_disks),
                   Option::Flag("--explain", &options.explain),
-                  Option::Text("--report", &options.report),
+                  {"--report", set_text(&report)},
                   Option::Flag("--json", &options.json),
                   Option::Flag("--keep", &options.keep)}};
   ASSIGN_OR_RETURN(const CommandLine line, ParseCommandLine(args, syntax));
   options.help = line.help;
   options.programs = ProgramsNamed(program);
+  options.size_bytes = size.value_or(options.size_bytes);
+  if (iterations > 0) options.iterations = iterations;
+  options.input = input.value_or("");
+  options.report = report.value_or("");
+  // These are no errors, because scripts may pass the same options for every program.
+  const auto unused = [&](const std::string& option, const std::string& why) {
+    options.warnings.push_back(option + " is not used: " + why);
+  };
+  if (report == "") unused("--report", "it names no file");
+  if (input == "") {
+    unused("--input", "it names no path");
+  } else if (input.has_value() && (program == "sort" || program == "lr")) {
+    unused("--input", "it is for wordcount, and " + program + " generates its input");
+  } else if (input.has_value() && program == "wordcount" && size.has_value()) {
+    unused("--size", "wordcount reads all of --input");
+  }
+  if (iterations > 0 && (program == "wordcount" || program == "sort")) {
+    unused("--iterations", "only lr has iterations");
+  }
   if (options.explain && options.json) {
     return InvalidArgumentError("--json holds all that --explain prints: give one of them");
   }

@@ -24,6 +24,7 @@ struct ModesOptions {
   bool json = false;
   bool keep = false;  // the outputs stay in the DFS
   bool help = false;
+  std::vector<std::string> warnings;  // One line for each option that was given and has no effect.
 };
 
 extern const char* const kModesUsage;

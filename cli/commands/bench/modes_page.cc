@@ -60,7 +60,8 @@ std::string OverallVerdict(const std::vector<ProgramSummary>& programs, size_t d
   for (const ProgramSummary* program : sorted) {
     const ModeVerdict& verdict = program->disks[disk].verdict;
     if (verdict.winner == ModeVerdict::Winner::kMemory) {
-      won.push_back(ToLower(program->title) + " (" + TimesText(verdict.factor) + " as fast)");
+      won.push_back(ToLower(program->title) + " (" + TimesText(verdict.factor) + " as fast" +
+                    (program->disks[disk].BeginsWithMapReduce() ? " as MapReduce)" : ")"));
     } else {
       others.push_back(ToLower(program->title));
     }

@@ -11,6 +11,7 @@ namespace tusk::cli {
 namespace {
 
 constexpr size_t kScreenColumns = 80;
+constexpr ptrdiff_t kScreenLines = 24;
 constexpr size_t kLabelColumns = 19;
 
 // Returns `start` and then `text`, broken between words into lines that begin below its first word.
@@ -77,7 +78,8 @@ std::string TwoDisksText(const ProgramSummary& program) {
   for (size_t i = 0; i < fast.ways.size(); ++i) {
     out += SideBySide("  " + fast.ways[i].label, bar(fast.ways[i]), bar(slow.ways[i]));
   }
-  out += SideBySide("", ShortHeadline(fast), ShortHeadline(slow));
+  out += SideBySide(fast.BeginsWithMapReduce() ? "  vs. MapReduce" : "", ShortHeadline(fast),
+                    ShortHeadline(slow));
   if (fast.verdict.reason == slow.verdict.reason) {
     return out + WrappedLines("  Both: ", fast.verdict.reason);
   }
@@ -85,12 +87,21 @@ std::string TwoDisksText(const ProgramSummary& program) {
          WrappedLines("  Slow: ", slow.verdict.reason);
 }
 
-// Part of an RDD's gain over MapReduce comes from caching at all, wherever the cache is. This tells
-// how much is owed to memory.
-std::string CacheOnDiskSentence(const ModeVerdict& verdict) {
-  if (verdict.winner != ModeVerdict::Winner::kMemory)
-    return "A cache on disk is not clearly slower here.";
-  return "With its cache on disk, the RDD takes " + TimesText(verdict.factor) + " as long.";
+// Among three bars, each factor must name the two that it compares. Part of an RDD's gain over
+// MapReduce comes from caching at all, wherever the cache is, so a second factor tells how much is
+// owed to memory.
+void CompareThreeWays(int runs, ProgramSummary::OnDisk* on) {
+  ModeVerdict& verdict = on->verdict;
+  if (verdict.winner == ModeVerdict::Winner::kMemory) {
+    verdict.headline = "RDD in memory is " + TimesText(verdict.factor) + " as fast as MapReduce";
+  } else if (verdict.winner == ModeVerdict::Winner::kDisk) {
+    verdict.headline = "RDD in memory takes " + TimesText(verdict.factor) + " as long as MapReduce";
+  }
+  const ModeVerdict caches = JudgeModes(on->ways[1], on->ways[2], runs);
+  verdict.reason +=
+      caches.winner == ModeVerdict::Winner::kMemory
+          ? " RDD on disk takes " + TimesText(caches.factor) + " as long as RDD in memory."
+          : " RDD on disk is not clearly slower than RDD in memory.";
 }
 
 }  // namespace
@@ -116,10 +127,7 @@ std::vector<ProgramSummary> Summarize(const std::vector<ModesReport>& reports) {
           on.ways.push_back(report.programs[p].ways[w]);
         }
         on.verdict = JudgeModes(on.ways.front(), on.ways.back(), report.runs);
-        if (on.ways.size() == 3) {
-          on.verdict.reason +=
-              " " + CacheOnDiskSentence(JudgeModes(on.ways[1], on.ways[2], report.runs));
-        }
+        if (on.BeginsWithMapReduce()) CompareThreeWays(report.runs, &on);
         summary.disks.push_back(std::move(on));
       }
       summaries.push_back(std::move(summary));
@@ -156,12 +164,22 @@ std::string AgreementSentence(const std::vector<ModesReport>& reports) {
 
 std::string SummaryText(const std::vector<ModesReport>& reports) {
   const bool two_disks = reports.size() > 1;
-  std::string out = WrappedLines("", DisksSentence(reports)) + "\n";
-  if (two_disks) out += SideBySide("", "FAST DISK", "SLOW DISK");
-  for (const ProgramSummary& program : Summarize(reports)) {
-    out += (two_disks ? TwoDisksText(program) : OneDiskText(program)) + "\n";
-  }
-  return out + WrappedLines("", AgreementSentence(reports) + " --explain shows all figures.");
+  const std::vector<ProgramSummary> programs = Summarize(reports);
+  const auto text = [&](const std::string& gap) {
+    std::string out = WrappedLines("", DisksSentence(reports)) + gap;
+    if (two_disks) out += SideBySide("", "FAST DISK", "SLOW DISK");
+    for (const ProgramSummary& program : programs) {
+      out += (two_disks ? TwoDisksText(program) : OneDiskText(program)) + gap;
+    }
+    return out + WrappedLines("", AgreementSentence(reports) + " --explain shows all figures.");
+  };
+  // The empty lines between programs are given up where that makes the summary fit the screen.
+  const auto fits = [](const std::string& s) {
+    return std::ranges::count(s, '\n') <= kScreenLines;
+  };
+  const std::string spaced = text("\n");
+  const std::string dense = text("");
+  return !fits(spaced) && fits(dense) ? dense : spaced;
 }
 
 }  // namespace tusk::cli

@@ -15,6 +15,8 @@ struct ProgramSummary {
     std::string disk;               // "fast disk", "slow disk"; empty if there is only one
     std::vector<ModeFigures> ways;  // Disk and memory; or MapReduce, RDD on disk, RDD in memory.
     ModeVerdict verdict;            // It compares the first way with the last.
+
+    bool BeginsWithMapReduce() const { return ways.size() == 3; }
   };
 
   std::string title;  // "Word count"
@@ -33,7 +35,8 @@ std::string DisksSentence(const std::vector<ModesReport>& reports);
 // Says that all results agree, or where they do not; and how many runs were made.
 std::string AgreementSentence(const std::vector<ModesReport>& reports);
 
-// Returns the summary for a terminal of 80 columns.
+// Returns the summary for a terminal of 80 columns. That of one disk has at most 24 lines, unless
+// results disagree.
 std::string SummaryText(const std::vector<ModesReport>& reports);
 
 }  // namespace tusk::cli

@@ -1,6 +1,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include <nlohmann/json.hpp>
 
 #include "cli/commands/bench/mode_figures.h"
@@ -95,6 +97,23 @@ ModeFigures Figures(const std::string& program, const std::string& mode, double 
   figures.dfs_read = 100 << 20;
   figures.input_records = 1000000;
   return figures;
+}
+
+TEST(ModeFiguresTest, TheMedianOfAnEvenNumberLiesBetweenTheTwoInTheMiddle) {
+  std::vector<ModeFigures> runs;
+  for (const double map : {40.0, 2.0, 4.0, 1.0}) {
+    runs.push_back(Figures("sort", "disk", 1, map, 1));
+    runs.back().iterations = {map, 1, 2};
+  }
+  const ModeFigures median = MedianRun(runs);
+  EXPECT_EQ(median.wall_seconds, 5);
+  EXPECT_THAT(Seconds(median), ElementsAre(1, 3, 1));
+  EXPECT_EQ(median.FirstIteration(), 3);
+  EXPECT_EQ(median.LaterIteration(), 1.5);
+  EXPECT_EQ(median.shortest_seconds, 3);
+  EXPECT_EQ(median.longest_seconds, 42);
+  runs.pop_back();
+  EXPECT_EQ(MedianRun(runs).wall_seconds, 6);
 }
 
 TEST(ReasonsTest, ASortSaysWhatWentThroughTheDisks) {
@@ -281,7 +300,7 @@ TEST(ModesReportTest, TheTableHasOneRowPerWay) {
       "by fd  memory peak\n"
       "sort, disk    8.00 s   0.500 s          -          -  100 MB  3.00 MB       0 B      0 B  "
       "    -            -\n"
-      "sort, memory  4.00 s   0.500 s     2.00 s     3.00 s  100 MB      0 B       0 B      0 B  "
+      "sort, memory  4.00 s   0.500 s     2.00 s     2.00 s  100 MB      0 B       0 B      0 B  "
       " 75 %      5.00 MB\n"
       "results agree: 2 files are equal byte for byte\n"
       "- Because.\n");
@@ -324,9 +343,43 @@ TEST(ModesSummaryTest, SaysHowMuchOfALoopsGainIsOwedToMemory) {
   loop.ways.insert(loop.ways.begin() + 1, Figures("lr-rdd", "disk", 0.5, 2.5, 1.1));
   loop.groups = {{"Loop", 0, 2}};
   const auto reason = [&] { return Summarize({report})[0].disks[0].verdict.reason; };
-  EXPECT_THAT(reason(), HasSubstr("A cache on disk is not clearly slower here."));
+  EXPECT_THAT(reason(), HasSubstr("RDD on disk is not clearly slower than RDD in memory."));
   loop.ways[1] = Figures("lr-rdd", "disk", 0.5, 2.5, 7);
-  EXPECT_THAT(reason(), HasSubstr("With its cache on disk, the RDD takes 2.5 times as long."));
+  EXPECT_THAT(reason(), HasSubstr("RDD on disk takes 2.5 times as long as RDD in memory."));
+  EXPECT_THAT(SummaryText({report}),
+              HasSubstr("RDD in memory is 2.0 times as fast as MapReduce\n"));
+  EXPECT_THAT(ModesPage({report}), HasSubstr("loop (2.0 times as fast as MapReduce)"));
+}
+
+TEST(ModesSummaryTest, AllProgramsOnASlowDiskFitOneScreen) {
+  // The times give each kind of verdict and of reason in turn.
+  for (const double start : {0.1, 20.0}) {
+    for (const double map : {0.1, 2.5, 3.0, 9.0}) {
+      for (const double busiest : {0.1, 9.0}) {
+        ModesReport report = SmallReport();
+        report.disk = DiskSpeed{150 << 20, std::chrono::milliseconds(8)};
+        ModesComparison& all = report.programs[0];
+        ModeFigures disk = Figures("sort", "disk", start, map, 1);
+        disk.spilled = 1 << 20;
+        disk.disks = {2, 0, 0, 0, 0, busiest};
+        ModeFigures memory = Figures("sort", "memory", 0.1, 2.5, 1);
+        all.ways = {disk, memory, disk, memory};
+        disk.spilled = 100 << 20;
+        all.ways.insert(all.ways.end(), {disk, memory});
+        disk.iterations.assign(10, map / 10);
+        disk.dfs_read *= 10;
+        memory.iterations.assign(10, 0.25);
+        all.ways.insert(all.ways.end(), {disk, disk, memory});
+        all.groups = {{"Word count", 0, 1},
+                      {"Word count without combiner", 2, 3},
+                      {"Sort", 4, 5},
+                      {"Logistic regression", 6, 8}};
+        const std::string text = SummaryText({report});
+        EXPECT_LE(std::ranges::count(text, '\n'), 24) << text;
+        for (const std::string_view line : Split(text, '\n')) EXPECT_LE(line.size(), 80U) << line;
+      }
+    }
+  }
 }
 
 TEST(ModesSummaryTest, TwoDisksStandSideBySideOnOneScale) {

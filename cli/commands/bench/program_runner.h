@@ -31,6 +31,7 @@ class ProgramRunner {
   static StatusOr<std::unique_ptr<ProgramRunner>> Create(const Configuration& configuration,
                                                          std::string programs);
 
+  const Configuration& configuration() const { return configuration_; }
   const ClusterSize& cluster() const { return cluster_; }
 
   StatusOr<ModeFigures> Run(const std::string& program, const std::vector<std::string>& args,
