@@ -2,6 +2,7 @@
 
 #include <cstdio>
 
+#include "common/base/quantity.h"
 #include "mapreduce/history/job_findings.h"
 
 namespace tusk::cli {
@@ -13,20 +14,21 @@ using mapreduce::StageStatus;
 
 constexpr Duration kBetweenLinesOfALog = std::chrono::seconds(30);
 
-std::string Bytes(int64_t bytes) {
-  char text[32];
-  const double mb = static_cast<double>(bytes) / (1 << 20);
-  std::snprintf(text, sizeof(text), "%.1f MB", mb);
-  return text;
+// "1 task", "2 tasks".
+std::string NumberOf(int64_t count, const std::string& noun) {
+  return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
 }
 
-double Seconds(int64_t begin_ms, int64_t end_ms) {
-  return begin_ms == 0 || end_ms < begin_ms ? 0 : static_cast<double>(end_ms - begin_ms) / 1000;
+// Times are kept in whole milliseconds, and a tiny stage may take less than one.
+std::string TimeBetween(int64_t begin_ms, int64_t end_ms) {
+  if (begin_ms == 0 || end_ms < begin_ms) return SecondsText(0);
+  if (end_ms == begin_ms) return "under " + SecondsText(0.001);
+  return SecondsText(static_cast<double>(end_ms - begin_ms) / 1000);
 }
 
 std::string Failures(const StageStatus& stage) {
   if (stage.failed_attempts == 0) return "";
-  return ", " + std::to_string(stage.failed_attempts) + " failed attempts";
+  return ", " + NumberOf(stage.failed_attempts, "failed attempt");
 }
 
 // Whether the reason stands in the program's output, or ends in its last line.
@@ -81,9 +83,9 @@ void ProgressPrinter::Show(const ProgramStatus& status) {
     Clear();
     const bool cut_short = !stage.shuffle_map && stage.done < stage.tasks;
     const std::string part = cut_short ? std::to_string(stage.done) + " of " : "";
-    std::fprintf(stderr, "stage %d (%s): %s%d tasks in %.1f s%s\n", stage.id.value(),
-                 stage.name.c_str(), part.c_str(), stage.tasks,
-                 Seconds(stage.start_ms, stage.finish_ms), Failures(stage).c_str());
+    std::fprintf(stderr, "stage %d (%s): %s%s in %s%s\n", stage.id.value(), stage.name.c_str(),
+                 part.c_str(), NumberOf(stage.tasks, "task").c_str(),
+                 TimeBetween(stage.start_ms, stage.finish_ms).c_str(), Failures(stage).c_str());
     if (!stage.skew.empty())
       std::fprintf(stderr, "  its shuffle is skewed: %s\n", stage.skew.c_str());
   }
@@ -96,9 +98,9 @@ void ProgressPrinter::ShowLine(const ProgramStatus& status) {
   for (const StageStatus& stage : status.stages) running += stage.running;
   if (status.state > ProgramState::kRunning) return;
   const std::string left = status.left_ms < 0 ? "" : ", " + mapreduce::TimeLeftText(status);
-  std::fprintf(stderr, "%s%3.0f %%  %zu runners, %d tasks running%s%s", terminal_ ? "\r\033[K" : "",
-               status.progress * 100, status.runners.size(), running, left.c_str(),
-               terminal_ ? "" : "\n");
+  std::fprintf(stderr, "%s%3.0f %%  %s, %s running%s%s", terminal_ ? "\r\033[K" : "",
+               status.progress * 100, NumberOf(std::ssize(status.runners), "runner").c_str(),
+               NumberOf(running, "task").c_str(), left.c_str(), terminal_ ? "" : "\n");
   std::fflush(stderr);
   line_shown_ = terminal_;
   last_line_ = Clock::Real()->Now();
@@ -109,9 +111,10 @@ void ProgressPrinter::Summary(const ProgramStatus& status, const std::string& ou
   namespace counter = mapreduce::counter;
   const auto& counters = status.counters;
   const auto own = [&](std::string_view name) { return counters.Get(counter::kTuskGroup, name); };
-  std::fprintf(stderr, "%s: %s in %.1f s, %s mode\n", status.application_id.c_str(),
+  std::fprintf(stderr, "%s: %s in %s, %s mode\n", status.application_id.c_str(),
                mapreduce::ProgramStateName(status.state),
-               Seconds(status.start_ms, status.finish_ms), mapreduce::JobModeName(status.mode));
+               TimeBetween(status.start_ms, status.finish_ms).c_str(),
+               mapreduce::JobModeName(status.mode));
   const bool told = Told(status.diagnostics, output_tail);
   if (!told && !status.diagnostics.empty() && status.state != ProgramState::kSucceeded) {
     std::fprintf(stderr, "%s\n", status.diagnostics.c_str());
@@ -124,12 +127,13 @@ void ProgressPrinter::Summary(const ProgramStatus& status, const std::string& ou
     ran += (ran.empty() ? "" : ", ") + std::to_string(worker.tasks) + " on " + worker.host;
   }
   if (!ran.empty()) std::fprintf(stderr, "tasks ran: %s\n", ran.c_str());
-  std::fprintf(stderr, "read %s, shuffled %s, spilled %s; %lld tasks (%lld local)\n",
-               Bytes(counters.Get(counter::kFileSystemGroup, counter::kHdfsBytesRead)).c_str(),
-               Bytes(own(counter::kShuffleRemoteBytes) + own(counter::kShuffleLocalBytes)).c_str(),
-               Bytes(own(counter::kSpilledBytes)).c_str(),
-               static_cast<long long>(counters.Get(counter::kJobGroup, counter::kLaunchedTasks)),
-               static_cast<long long>(counters.Get(counter::kJobGroup, counter::kDataLocalTasks)));
+  std::fprintf(
+      stderr, "read %s, shuffled %s, spilled %s; %s (%lld local)\n",
+      BytesText(counters.Get(counter::kFileSystemGroup, counter::kHdfsBytesRead)).c_str(),
+      BytesText(own(counter::kShuffleRemoteBytes) + own(counter::kShuffleLocalBytes)).c_str(),
+      BytesText(own(counter::kSpilledBytes)).c_str(),
+      NumberOf(counters.Get(counter::kJobGroup, counter::kLaunchedTasks), "task").c_str(),
+      static_cast<long long>(counters.Get(counter::kJobGroup, counter::kDataLocalTasks)));
 }
 
 }  // namespace tusk::cli

@@ -84,13 +84,16 @@ int SubmitAndFollow(const mapreduce::JobSubmission& submission, const std::strin
   const auto began = std::filesystem::file_time_type::clock::now();
   const auto id = (*client)->Submit(submission);
   if (!id.ok()) return Fail(called_as, id.status());
-  // Scripts read the first line; Luigi and mrjob read the other two, which are Hadoop's. With
-  // log4j's time and level before them, mrjob would take all lines that follow for a part of them.
-  std::fprintf(stderr, "submitted %s\nSubmitted application %s\nRunning job: %s\n",
-               id->ToString().c_str(), id->ToString().c_str(), JobIdOf(*id).c_str());
+  // Scripts read this line. To a person at a terminal it would say the same as the next one.
+  const bool terminal = ::isatty(STDERR_FILENO) == 1;
+  const std::string for_scripts = terminal ? "" : "submitted " + id->ToString() + "\n";
+  // Luigi and mrjob read these two, which are Hadoop's. With log4j's time and level before them,
+  // mrjob would take all lines that follow for a part of them.
+  std::fprintf(stderr, "%sSubmitted application %s\nRunning job: %s\n", for_scripts.c_str(),
+               id->ToString().c_str(), JobIdOf(*id).c_str());
   if (!wait) return kExitOk;
 
-  ProgressPrinter progress(::isatty(STDERR_FILENO) == 1);
+  ProgressPrinter progress(terminal);
   mapreduce::FollowSinks sinks;
   bool output_seen = false;
   sinks.waiting = [&](const yarnlite::ApplicationReport& report) {
