@@ -190,7 +190,7 @@ done
 at node1 'for daemon in namenode datanode resourcemanager nodemanager; do test -s /var/log/tusk/$daemon.log; done'
 stands_for[DIR]=/tmp/backup
 stands_for[FILE]='/tmp/backup/*'
-at node1 'mkdir /tmp/backup'
+typed node1 'mkdir -p DIR'
 quietly typed node1 'hdfs dfsadmin -fetchImage DIR'
 at node1 'systemctl stop tusk-namenode'
 quietly typed node1 'runuser -u tusk -- tusk namenode -recover' -force

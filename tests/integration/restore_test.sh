@@ -21,6 +21,7 @@ at_finish+=("kill $writer")
 eventually 20 tusk dfs -test -d /busy3
 backup=$(tusk dfsadmin -fetchImage "$scratch/backups")
 expect_equal "$(stat -c %a "$backup")" 600 "who may read a backup"
+expect_equal "$(tusk dfsadmin -fetchImage "$scratch/no-folder")" "$scratch/no-folder" "the backup's name without a folder"
 kill "$writer"
 wait "$writer" || true
 at_finish=()
