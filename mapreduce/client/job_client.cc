@@ -218,9 +218,12 @@ StatusOr<yarnlite::ApplicationId> JobClient::Submit(const JobSubmission& submiss
   const Status submitted =
       StageAndSubmit(submission, application.id, directory, library, unmanaged != nullptr, &launch);
   if (submitted.ok()) {
+    // The new application is not asked about: the ResourceManager would then hold the caller's
+    // first GetReport for a second, as one that brings no news.
     const Status cleaned =
-        staging_.RemoveOld(launch.user, Clock::Real()->WallMillis(),
-                           [this](const std::string& other) { return IsOver(other); });
+        staging_.RemoveOld(launch.user, Clock::Real()->WallMillis(), [&](const std::string& other) {
+          return other == application.id.ToString() ? std::optional(false) : IsOver(other);
+        });
     if (!cleaned.ok()) LOG_WARN("old programs and reports stay in {}: {}", directory, cleaned);
     if (unmanaged != nullptr) *unmanaged = std::move(launch);
     return application.id;
