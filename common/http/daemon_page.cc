@@ -1,8 +1,10 @@
 #include "common/http/daemon_page.h"
 
 #include <algorithm>
+#include <string_view>
 
 #include "common/base/quantity.h"
+#include "common/base/text.h"
 
 namespace tusk {
 namespace {
@@ -65,6 +67,23 @@ Html HtmlRecords(const std::vector<const char*>& columns, const std::vector<Html
   return Markup("<div class=\"records\">{}</div>\n", {HtmlTable(header, body)});
 }
 
+std::string ErrorInBrief(const std::string& diagnostics) {
+  const std::string_view text = Trim(diagnostics);
+  if (const size_t at = text.rfind("Traceback (most recent call last):"); at != text.npos) {
+    // The frames are indented, and the exception follows them.
+    const std::vector<std::string_view> lines = Split(text.substr(at), '\n');
+    const auto error = std::find_if(lines.begin() + 1, lines.end(), [](std::string_view line) {
+      return !line.empty() && line.front() != ' ';
+    });
+    if (error != lines.end()) return std::string(*error);
+  }
+  constexpr std::string_view kStreaming = "PipeMapRed.waitOutputThreads(): ";
+  const size_t at = text.find(kStreaming);
+  if (at == text.npos) return diagnostics;
+  const std::vector<std::string_view> lines = Split(text.substr(at + kStreaming.size()), '\n');
+  return std::string(lines.front()) + (lines.size() > 1 ? ": " + std::string(lines.back()) : "");
+}
+
 Html HtmlJobs(const std::vector<JobRow>& jobs, const Html& if_empty) {
   std::vector<HtmlCells> rows;
   rows.reserve(jobs.size());
@@ -73,11 +92,12 @@ Html HtmlJobs(const std::vector<JobRow>& jobs, const Html& if_empty) {
     Html state = HtmlState(job.state);
     if (!job.log_url.empty()) state += " " + HtmlLink(job.log_url, "log");
     const int64_t run_ms = std::max<int64_t>(0, job.finish_ms - job.start_ms);
-    rows.push_back(
-        {Markup("<b>{}</b><br><small class=\"whole\">{}</small>",
-                {job.page_url.empty() ? name : HtmlLink(job.page_url, name), job.id}),
-         HtmlUnbroken(state), HtmlUnbroken(job.user), HtmlUnbroken(DateText(job.start_ms)),
-         HtmlUnbroken(SecondsText(static_cast<double>(run_ms) / 1000)), ShortenedNote(job.note)});
+    rows.push_back({Markup("<b>{}</b><br><small class=\"whole\">{}</small>",
+                           {job.page_url.empty() ? name : HtmlLink(job.page_url, name), job.id}),
+                    HtmlUnbroken(state), HtmlUnbroken(job.user),
+                    HtmlUnbroken(DateText(job.start_ms)),
+                    HtmlUnbroken(SecondsText(static_cast<double>(run_ms) / 1000)),
+                    ShortenedNote(ErrorInBrief(job.note))});
   }
   return HtmlRecords({"Job", "State", "User", "Started", "Time", "Note"}, rows, if_empty);
 }

@@ -32,6 +32,10 @@ using HtmlCells = std::vector<Html>;
 Html HtmlRecords(const std::vector<const char*>& columns, const std::vector<HtmlCells>& rows,
                  const Html& if_empty);
 
+// Returns what a list of jobs shows of their diagnostics: the line that names a Python exception, or
+// the exit code and last line of a streaming command. Other diagnostics stay as they are.
+std::string ErrorInBrief(const std::string& diagnostics);
+
 // A job's row in the ResourceManager's list and in the history server's.
 struct JobRow {
   std::string name;
@@ -42,7 +46,7 @@ struct JobRow {
   std::string user;
   int64_t start_ms = 0;   // Since 1970.
   int64_t finish_ms = 0;  // For a job that still runs, this is the present time.
-  std::string note;       // A long one is shortened.
+  std::string note;       // It is shown as ErrorInBrief gives it, and a long one is cut.
 };
 Html HtmlJobs(const std::vector<JobRow>& jobs, const Html& if_empty);
 

@@ -99,6 +99,19 @@ TEST(DaemonPageTest, TheHeaderShowsTusksVersionAndKeepsAddressesText) {
   EXPECT_THAT(HtmlPage(PageHeader(), "title", ""), Not(HasSubstr("<header>")));
 }
 
+TEST(DaemonPageTest, AJobsNoteIsTheLineThatNamesItsError) {
+  const std::string streaming =
+      "task 0 failed: PipeMapRed.waitOutputThreads(): subprocess failed with code 1\n";
+  JobRow job;
+  job.note = streaming + "Traceback (most recent call last):\n  File " + std::string(300, 'x') +
+             "\n    f()\nIndexError: <3>\nA hint.\n";
+  EXPECT_THAT(HtmlJobs({job}, "").markup(), HasSubstr(">IndexError: &lt;3&gt;</td>"));
+  EXPECT_EQ(ErrorInBrief(streaming + "reading\nno price\n"),
+            "subprocess failed with code 1: no price");
+  EXPECT_EQ(ErrorInBrief(streaming), "subprocess failed with code 1");
+  EXPECT_EQ(ErrorInBrief("killed\nby ann"), "killed\nby ann");
+}
+
 TEST(DaemonPageTest, AFailedJobStandsOutBesideTheLinkToItsLog) {
   JobRow job;
   job.state = "FAILED";

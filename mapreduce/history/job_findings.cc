@@ -112,7 +112,12 @@ std::string SlowestThing(const JobView& job) {
   if (idle > std::max(waited, worked(*stage)))
     return sentence("the program's own time between its stages", idle, "");
   if (waited > worked(*stage)) return sentence("the wait for the first runner", waited, "");
-  return sentence(stage->Title(), worked(*stage), AboutItsTasks(job, *stage));
+  // The time is the one on the stage's card, which includes the wait.
+  const double for_slot = Waited(job, *stage);
+  const std::string wait = for_slot > stage->seconds / 10
+                               ? "; it waited " + SecondsText(for_slot) + " of that for a slot"
+                               : "";
+  return sentence(stage->Title(), stage->seconds, wait + AboutItsTasks(job, *stage));
 }
 
 std::string TimeLeftText(const ProgramStatus& status) {

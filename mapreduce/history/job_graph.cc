@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "common/base/quantity.h"
@@ -54,6 +55,40 @@ std::string TimeOfRounds(double seconds, size_t rounds) {
          " each";
 }
 
+// Stages that have run side by side get the time during which any of them ran, because their sum
+// could exceed the time of their action.
+std::string TimeOfStages(FoldedStages stages) {
+  std::erase_if(stages, [](const StageView* stage) { return !stage->begun(); });
+  std::ranges::sort(stages, {}, [](const StageView* stage) { return stage->status->start_ms; });
+  double sum = 0;
+  double covered = 0;
+  double end = 0;
+  for (const StageView* stage : stages) {
+    const double begin = SecondsBetween(stages.front()->status->start_ms, stage->status->start_ms);
+    sum += stage->seconds;
+    covered += std::max(0.0, begin + stage->seconds - std::max(begin, end));
+    end = std::max(end, begin + stage->seconds);
+  }
+  constexpr double kRoundingSeconds = 0.0005;
+  if (sum - covered < kRoundingSeconds) return TimeOfRounds(sum, stages.size());
+  return SecondsText(covered) + " in all, side by side";
+}
+
+// Returns the stage's operators, and after them the action that takes its records. An action that
+// the program has given a description of its own has no call to show.
+std::vector<OperatorDetail> OperatorsAndAction(const StageDetail& stage) {
+  std::vector<OperatorDetail> operators = stage.operators;
+  constexpr std::string_view kAt = " at ";
+  const size_t at = stage.action.find(kAt);
+  if (at == std::string::npos || stage.action.find(' ') < at) return operators;
+  const OperatorDetail call{stage.action.substr(0, at), stage.action.substr(at + kAt.size())};
+  const bool is_listed = std::ranges::any_of(operators, [&](const OperatorDetail& one) {
+    return one.name == call.name && one.where == call.where;
+  });
+  if (!is_listed && call.where.find(':') != std::string::npos) operators.push_back(call);
+  return operators;
+}
+
 Html OperatorChip(const OperatorDetail& one) {
   Html text = one.name;
   if (!one.where.empty()) text += Markup(" <small>{}</small>", {one.where});
@@ -70,10 +105,8 @@ Html FactsOfCard(const JobView& job, const FoldedStages& stages) {
   const int64_t done = SumOver(stages, [](const auto& one) { return one.done; });
   const int64_t begun = SumOver(stages, [](const auto& one) { return one.begun() ? 1 : 0; });
   if (begun == 0) return CountOf(tasks, "task") + (job.running() ? ", not begun" : ", not run");
-  double seconds = 0;
-  for (const StageView* stage : stages) seconds += stage->seconds;
   Html facts = (done < tasks ? GroupedText(done) + " of " : "") + CountOf(tasks, "task") + " · " +
-               TimeOfRounds(seconds, begun);
+               TimeOfStages(stages);
   const int64_t read = SumOver(stages, [](const auto& one) { return one.detail.input_bytes; });
   const int64_t wrote = SumOver(stages, [](const auto& one) { return one.detail.output_bytes; });
   const int64_t failed =
@@ -90,7 +123,7 @@ Html DrawCard(const JobView& job, const FoldedStages& stages, int row) {
   std::vector<int> numbers;
   for (const StageView* stage : stages) numbers.push_back(stage->number());
   Html chips;
-  for (const OperatorDetail& one : first.detail.operators) chips += OperatorChip(one);
+  for (const OperatorDetail& one : OperatorsAndAction(first.detail)) chips += OperatorChip(one);
   if (first.status->shuffle_map) {
     const int64_t bytes =
         SumOver(stages, [](const auto& one) { return one.status->shuffle_bytes; });
@@ -130,8 +163,9 @@ ArrowTargets ShuffleArrows(const JobView& job) {
 ArrowTargets CacheArrows(const JobView& job) {
   ArrowTargets arrows;
   for (const auto& [id, users] : job.cache_users) {
-    if (users.filler == nullptr) continue;
-    for (const StageView* reader : users.readers) arrows[users.filler->fold].insert(reader->fold);
+    if (users.fillers.empty()) continue;
+    for (const StageView* reader : users.readers)
+      arrows[users.fillers.front()->fold].insert(reader->fold);
   }
   return arrows;
 }

@@ -76,10 +76,15 @@ Html Graph(const JobView& job) {
   if (std::ranges::any_of(job.stages,
                           [](const auto& stage) { return !stage.detail.parents.empty(); }))
     note = "Grey arrows are shuffles.";
-  if (!job.cache_users.empty())
+  if (std::ranges::any_of(job.stages,
+                          [](const auto& stage) { return !stage.status->skew.empty(); }))
+    note += " Red arrows are skewed shuffles.";
+  if (std::ranges::any_of(job.cache_users, [](const auto& rdd) {
+        return !rdd.second.fillers.empty() && !rdd.second.readers.empty();
+      }))
     note += " Green arrows lead from a cached RDD to the stages that it feeds.";
   if (std::ranges::max_element(job.stages, {}, &StageView::fold)->fold + 1 < std::ssize(job.stages))
-    note += " What the program repeats is drawn once, with the sums of its rounds.";
+    note += " What the program repeats is drawn once, with the figures of all its rounds.";
   if (job.stages.front().number() > 1)
     note += Markup(" Stages before {} are neither shown nor counted here.",
                    {job.stages.front().number()});
@@ -161,7 +166,7 @@ Html CachedRow(const JobView& job, const std::vector<const CachedDetail*>& round
     recomputed += round->recomputed;
     const auto users = job.cache_users.find(round->id);
     if (users == job.cache_users.end()) continue;
-    if (users->second.filler != nullptr) fillers.insert(users->second.filler->number());
+    for (const StageView* filler : users->second.fillers) fillers.insert(filler->number());
     for (const StageView* reader : users->second.readers) readers.insert(reader->number());
   }
   const CachedDetail& last = *rounds.back();
@@ -186,13 +191,18 @@ Html Cached(const JobView& job) {
     if (const auto& rounds = by_name[node.name]; rounds.front() == &node)
       rows += CachedRow(job, rounds);
   }
+  const char* const why_again =
+      std::ranges::any_of(job.detail.cached, [](const auto& node) { return node.recomputed > 0; })
+          ? " A task computes a partition again if its own worker does not have it: another worker "
+            "has it or is just computing it, or it was dropped or lost."
+          : "";
   return HtmlHeading("Cached partitions") +
-         HtmlTable({"RDD", "Made in stage", "Feeds stages", "Cached", "In memory", "On disk",
+         HtmlTable({"RDD", "Made in stages", "Feeds stages", "Cached", "In memory", "On disk",
                     "Computed again"},
                    rows) +
          JobNote("Tasks found a partition in the cache " +
                  CountOf(OwnCounter(job, counter::kCacheHits), "time") + " and had to compute it " +
-                 CountOf(misses, "time") + ".");
+                 CountOf(misses, "time") + "." + why_again);
 }
 
 Html AllCounters(const JobView& job) {

@@ -90,11 +90,12 @@ TEST_F(JobPageTest, ALoopOfActionsIsDrawnOnceAndFedByItsCachedRdd) {
   detail_.cached = {{.name = "Cache at a.cc:2", .partitions = 2, .held = 2, .id = kPoints}};
   EXPECT_EQ(GraphText(),
             "Action 1: Aggregate at a.cc:5 1.00 s "
-            "Stage 1 2 tasks · 1.00 s TextFile /in a.cc:1 Cache a.cc:2 cached "
+            "Stage 1 2 tasks · 1.00 s TextFile /in a.cc:1 Cache a.cc:2 cached Aggregate a.cc:5 "
             "Actions 2–20 ×19 Aggregate at a.cc:5 19.0 s in all, 1.00 s each "
             "Stages 2–20 ×19 38 tasks · 19.0 s in all, 1.00 s each Cache a.cc:2 from the cache "
+            "Aggregate a.cc:5 "
             "Action 21: Aggregate at a.cc:9 1.00 s "
-            "Stage 21 2 tasks · 1.00 s Cache a.cc:2 from the cache ");
+            "Stage 21 2 tasks · 1.00 s Cache a.cc:2 from the cache Aggregate a.cc:9 ");
   EXPECT_EQ(Occurrences("class=\"arrow right\""), 2);
   EXPECT_THAT(Text(Page()), HasSubstr("Cache at a.cc:2 1 2–21 2/2"));
 }
@@ -110,6 +111,37 @@ TEST_F(JobPageTest, ALoopWithinOneActionIsDrawnOnceWithAnArrowBack) {
   EXPECT_THAT(GraphText(), HasSubstr("Stages 2, 4, 6, …, 40 ×20"));
   EXPECT_EQ(Occurrences("class=\"arrow next\""), 3);
   EXPECT_EQ(Occurrences("class=\"arrow left up\""), 1);
+}
+
+TEST_F(JobPageTest, StagesThatRanSideBySideTakeNoLongerThanTheirAction) {
+  for (int stage = 1; stage <= 5; ++stage) {
+    AddStage({stage <= 2 ? kFillsPoints : kReadsPoints});
+    status_.stages.back().start_ms = 1000;
+  }
+  AddStage({{"Count", "a.cc:6"}}, "Count at a.cc:6");
+  detail_.cached = {{.name = "Cache at a.cc:2", .recomputed = 1, .id = kPoints}};
+  EXPECT_EQ(
+      GraphText(),
+      "Action 1: Count at a.cc:6 6.00 s "
+      "Stages 1–2 ×2 4 tasks · 2.00 s in all, side by side Cache a.cc:2 cached shuffle "
+      "Stages 3–5 ×3 6 tasks · 5.00 s in all, side by side Cache a.cc:2 from the cache shuffle "
+      "Stage 6 2 tasks · 1.00 s Count a.cc:6 ");
+  EXPECT_THAT(Text(Page()), AllOf(HasSubstr("Cache at a.cc:2 1–2 3–5"),
+                                  HasSubstr("its own worker does not have it")));
+}
+
+TEST_F(JobPageTest, TheSlowestStageHasTheTimeOfItsCard) {
+  const StageId stage = AddStage({{"Map"}});
+  detail_.attempts = {{stage, 0, "w1", 1200, 800, AttemptState::kSucceeded}};
+  EXPECT_THAT(GraphText(), HasSubstr("2 tasks · 1.00 s"));
+  EXPECT_THAT(Page(), HasSubstr("with 1.00 s of 98.0 s; it waited 0.200 s of that for a slot"));
+}
+
+TEST_F(JobPageTest, TheLegendNamesTheArrowsThatAreDrawn) {
+  AddStage({{"Join"}}, "Count at a.cc:1", {AddStage({kFillsPoints})});
+  EXPECT_THAT(Page(), AllOf(Not(HasSubstr("Red arrows")), Not(HasSubstr("Green arrows"))));
+  status_.stages[0].skew = "partition 0 holds all";
+  EXPECT_THAT(Page(), HasSubstr("Red arrows are skewed shuffles."));
 }
 
 TEST_F(JobPageTest, MapReduceJobsAreFoldedIfOnlyTheNumbersInTheirNamesDiffer) {
@@ -142,6 +174,9 @@ TEST_F(JobPageTest, AFailedJobLinksToTheLogOfTheTaskThatUsedUpItsAttempts) {
   detail_.stages[1].succeeded = 2;
   EXPECT_THAT(Part("id=\"failure\"", "</div>"),
               AllOf(HasSubstr("yarn logs"), Not(HasSubstr("href"))));
+  detail_.python = true;
+  EXPECT_THAT(Part("id=\"failure\"", "</div>"),
+              AllOf(HasSubstr("the terminal that submitted"), Not(HasSubstr("yarn logs"))));
 }
 
 TEST_F(JobPageTest, AHugeStageListsItsFailedAndItsLongestAttempts) {

@@ -106,10 +106,15 @@ Html FailureBox(const JobView& job) {
       body += Markup("<pre>{}</pre>\n", {attempt->message});
     }
   } else {
-    body +=
-        HtmlParagraph(Markup("The report names no failed task. On a cluster, <code>yarn logs "
-                             "-applicationId {}</code> shows what the program has printed.",
-                             {job.status.application_id}));
+    Html where =
+        "The report names no failed task. The program's output is in the terminal that submitted "
+        "the job.";
+    // A Python program mostly runs outside the cluster, where YARN keeps no log of it.
+    if (!job.detail.python) {
+      where += Markup(" <code>yarn logs -applicationId {}</code> shows it too.",
+                      {job.status.application_id});
+    }
+    body += HtmlParagraph(where);
   }
   return Markup("<div id=\"failure\"><h2>The job has failed</h2>\n{}</div>\n", {body});
 }

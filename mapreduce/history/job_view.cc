@@ -44,8 +44,8 @@ JobView::JobView(const ProgramStatus& status, const ProgramDetail& detail, int64
       CacheUsers& users = cache_users[one.rdd];
       if (one.cache == CacheUse::kReads) {
         users.readers.push_back(&stage);
-      } else if (users.filler == nullptr && stage.begun()) {
-        users.filler = &stage;
+      } else if (stage.begun()) {
+        users.fillers.push_back(&stage);
       }
     }
   }

@@ -52,7 +52,7 @@ struct FoldedAction {
 
 // The stages that use one cached RDD.
 struct CacheUsers {
-  const StageView* filler = nullptr;  // The first one that has computed partitions of it, if known.
+  std::vector<const StageView*> fillers;  // They have computed partitions of it.
   std::vector<const StageView*> readers;
 };
 

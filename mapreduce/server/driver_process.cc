@@ -16,6 +16,7 @@
 #include "mapreduce/client/container_launch.h"
 #include "mapreduce/server/engine_options.h"
 #include "mapreduce/server/link/task_link.h"
+#include "mapreduce/server/session_folder.h"
 #include "yarnlite/api/text_limits.h"
 
 namespace tusk::mapreduce {
@@ -289,7 +290,8 @@ ProgramStatus DriverProcess::LastStatus(const std::string& killed, int exit_code
                : exit_code == 0 ? ProgramState::kSucceeded
                                 : ProgramState::kFailed;
   if (last.state == ProgramState::kFailed) {
-    last.diagnostics = driver_->last_failure();
+    last.diagnostics = WhyProgramFailed(
+        environment_.unmanaged_token ? environment_.log_directory : ".", driver_->last_failure());
     if (last.diagnostics.empty()) {
       last.diagnostics = "the program ended with exit code " + std::to_string(exit_code);
       const std::string words = LastLine(driver_->log().Tail(kReportOutput));

@@ -58,8 +58,10 @@ Status LocalProcess::StartDriver(const SessionFolder& session, int slots) {
   if (!mark) committer_->LeaveOutSuccessFile();
   driver_ = std::make_unique<Driver>(std::move(options), file_system_, committer_.get(),
                                      Clock::Real(), &timer_);
-  RETURN_IF_ERROR(
-      page_.Start(configuration, ClusterLinks::ForHdfs(configuration), "127.0.0.1", driver_.get()));
+  // The program does not run on the cluster that may be configured, so its page has no links there.
+  RETURN_IF_ERROR(page_.Start(configuration, ClusterLinks::ForHdfs(Configuration()), "127.0.0.1",
+                              driver_.get()));
+  folder_ = session.path;
   driver_->SetPageUrl(page_.url());
   return Status::Ok();
 }
@@ -116,6 +118,7 @@ void LocalProcess::Finish(int exit_code) {
   ProgramDetail detail;
   ProgramStatus last = driver_->Snapshot(&detail);
   last.state = exit_code == 0 ? ProgramState::kSucceeded : ProgramState::kFailed;
+  if (exit_code != 0) last.diagnostics = WhyProgramFailed(folder_, driver_->last_failure());
   last.finish_ms = Clock::Real()->WallMillis();
   page_.Save(last, detail);
   driver_->Stop();

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <memory>
+#include <string>
 
 #include "common/concurrent/notification.h"
 #include "common/concurrent/thread_pool.h"
@@ -46,6 +47,7 @@ class LocalProcess {
   std::unique_ptr<DfsOutputCommitter> committer_;
   std::unique_ptr<Driver> driver_;
   DriverPage page_;
+  std::string folder_;  // The session's.
   std::unique_ptr<RunnerLedger> ledger_;
   std::unique_ptr<LocalBlockStore> blocks_;
   std::unique_ptr<MapOutputStore> outputs_;

@@ -1,5 +1,6 @@
 #include "mapreduce/server/session_folder.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 
@@ -65,6 +66,19 @@ StatusOr<SessionFolder> SessionFolder::Read() {
     session.configuration.Set(keys::kJobMode.name, "memory");
   }
   return session;
+}
+
+std::string WhyProgramFailed(const std::string& folder, const std::string& last_job_failure) {
+  constexpr size_t kMostBytes = 16 << 10;
+  constexpr size_t kComparedBytes = 100;  // Python shortens a long message, and adds source lines.
+  std::ifstream file(folder + "/.tusk-exception");
+  std::string exception(kMostBytes, '\0');
+  exception.resize(static_cast<size_t>(file.read(exception.data(), kMostBytes).gcount()));
+  const std::string beginning =
+      last_job_failure.substr(0, std::min(last_job_failure.find('\n'), kComparedBytes));
+  const bool is_of_job = !beginning.empty() && exception.find(beginning) != std::string::npos;
+  if (exception.empty() || is_of_job) return last_job_failure;
+  return "the program ended with an exception:\n" + exception;
 }
 
 StatusOr<ContainerEnvironment> SubmitUnmanaged(const SessionFolder& session) {

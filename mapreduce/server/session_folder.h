@@ -5,6 +5,7 @@
 //   shipped/    files that every runner on a cluster finds in its working directory
 //   archives/   NAME/FILE each: the runners find FILE unpacked under NAME
 //   syslog      the driver's log
+//   .tusk-exception   the traceback of the exception that has ended a Python program
 //
 // Life: the driver removes the folder when it ends.
 #pragma once
@@ -27,5 +28,10 @@ struct SessionFolder {
 // Submits the running program as an application whose master it is itself, and returns what a
 // container would have told it.
 StatusOr<ContainerEnvironment> SubmitUnmanaged(const SessionFolder& session);
+
+// Returns the traceback that a Python program has left in `folder` as ".tusk-exception"; in a
+// container that folder is the working directory. Returns `last_job_failure`, which may be empty, if
+// there is no traceback or if that failure is what was raised.
+std::string WhyProgramFailed(const std::string& folder, const std::string& last_job_failure);
 
 }  // namespace tusk::mapreduce

@@ -150,7 +150,9 @@ void HealthMonitor::CheckNamenodes(std::vector<Trouble>* present) {
     const std::string subject = "the NameNode " + deps_.other_names[i];
     if (!others[i].ok()) {
       present->push_back(
-          {Kind::kNamenodeAway, subject, "is away (" + others[i].status().message() + ")",
+          {Kind::kNamenodeAway, subject,
+           "is away (that is its address for clients; at the one for daemons: " +
+               others[i].status().message() + ")",
            "start it, and see its log; if its disk is lost, run `tusk namenode -bootstrapStandby` "
            "there. Until then it cannot take over, and the journals may grow",
            kUsualDelay});

@@ -91,7 +91,9 @@ TEST_F(HealthMonitorTest, AMajorityThatLacksCommittedEditsIsNotSaidToCatchUp) {
 
 TEST_F(HealthMonitorTest, AStandbyThatIsAwayDeafOrUnreadyIsTold) {
   other_ = UnavailableError("refused");
-  EXPECT_THAT(ToldAfter(4), ElementsAre(HasSubstr("the NameNode nn2 at b:1 is away (refused)")));
+  EXPECT_THAT(ToldAfter(4),
+              ElementsAre(HasSubstr("the NameNode nn2 at b:1 is away (that is its address for "
+                                    "clients; at the one for daemons: refused)")));
   other_ = Standing{.live_datanodes = 0, .unready = true};
   EXPECT_THAT(ToldAfter(1), ElementsAre(HasSubstr("hears no DataNode, while another hears 3")));
   other_->live_datanodes = 2;

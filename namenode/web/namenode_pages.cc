@@ -1,10 +1,13 @@
 #include "namenode/web/namenode_pages.h"
 
+#include <cctype>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "common/base/quantity.h"
+#include "common/base/text.h"
 #include "common/http/daemon_page.h"
 #include "namenode/ha/health_monitor.h"
 #include "namenode/namesystem/namesystem.h"
@@ -74,7 +77,9 @@ Html Datanodes(const NamenodeView& view) {
       if (node.admin_state != AdminState::kNormal) {
         state += " " + HtmlState(AdminText(node.admin_state));
       }
-      rows.push_back({LinkToDatanode(node.id), state, node.network_location,
+      const Html name =
+          type == DatanodeReportType::kDead ? node.id.XferAddr() : LinkToDatanode(node.id);
+      rows.push_back({name, state, node.network_location,
                       HtmlBytesOf(node.dfs_used_bytes, node.capacity_bytes),
                       HtmlBytes(node.remaining_bytes), GroupedText(node.num_blocks),
                       node.xceiver_count});
@@ -103,7 +108,8 @@ Html Journalnodes(const NamenodeView& view) {
   for (const HealthMonitor::JournalHealth& journal : view.health->Journals()) {
     const JournalStatus& status = journal.status;
     Html name = status.name;
-    if (const auto rpc = ParseHostPort(status.name, 0); rpc.ok() && status.state.http_port != 0) {
+    if (const auto rpc = ParseHostPort(status.name, 0);
+        rpc.ok() && status.state.http_port != 0 && status.error.empty()) {
       name =
           HtmlLink("http://" + HostPort{rpc->host, status.state.http_port}.ToString() + "/", name);
     }
@@ -140,6 +146,20 @@ Html BlocksOfFile(const NamenodeView& view, const FsckEntry& file) {
          HtmlRecords({"Block", "Length", "Replicas"}, rows, "The file has no blocks.");
 }
 
+// Returns the command that lists exactly this directory. Both the user's shell and `hdfs dfs` would
+// read some characters of a name as patterns.
+std::string ListCommand(const std::string& directory) {
+  std::string word;
+  bool is_plain = true;
+  for (const char c : directory) {
+    if (std::string_view("\\*?[]{}").find(c) != std::string_view::npos) word += '\\';
+    word += c;
+    is_plain &= std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+                std::string_view("/._-").find(c) != std::string_view::npos;
+  }
+  return "hdfs dfs -ls " + (is_plain ? word : "'" + ReplaceAll(word, "'", R"('\'')") + "'");
+}
+
 // The blocks of ?path=FILE on their nodes.
 Html FileSection(const NamenodeView& view, const std::string& path) {
   const Html form = Markup(
@@ -147,12 +167,19 @@ Html FileSection(const NamenodeView& view, const std::string& path) {
       "aria-label=\"Path\" placeholder=\"/path/of/a/file\" value=\"{}\"> "
       "<button>Show</button></form>\n",
       {path});
-  if (path.empty()) return form;
+  const auto help = [](const std::string& directory) {
+    return Markup(
+        "Enter the path of a file to see which DataNodes hold its blocks. This page lists no "
+        "directories; <code>{}</code> does.",
+        {ListCommand(directory)});
+  };
+  if (path.empty()) return form + HtmlParagraph(help("/"));
   FsckCursor cursor{.root = path};
   const auto entries = view.namesystem->NextFsckEntries(&cursor, 1);
   if (!entries.ok()) return form + HtmlAlert(entries.status().message());
   if (entries->empty()) return form + HtmlAlert("File does not exist: " + path);
-  if (entries->front().status.is_directory()) return form + HtmlParagraph("This is a directory.");
+  if (entries->front().status.is_directory())
+    return form + HtmlParagraph("This is a directory. " + help(path));
   return form + BlocksOfFile(view, entries->front());
 }
 

@@ -11,6 +11,8 @@ from types import FrameType, TracebackType
 from tusk._installation import PACKAGE
 
 _FRAME_WITHOUT_SOURCE = re.compile(r'^  File "(.+)", line (\d+), in .*\n(?!    )', re.MULTILINE)
+_FRAMES_IN_BRIEF = 10
+_CHARACTERS_IN_BRIEF = 1500
 
 
 def is_ours(frame: FrameType) -> bool:
@@ -48,6 +50,17 @@ def hide_our_frames(error: BaseException) -> BaseException:
 def print_uncaught(kind: type[BaseException], error: BaseException, trace: TracebackType | None) -> None:
     """A sys.excepthook."""
     traceback.print_exception(kind, error, hide_our_frames(error).__traceback__)
+
+
+def in_brief(error: BaseException) -> str:
+    """Returns a traceback of bounded size: the user's innermost frames, and the beginning of the message."""
+    frames = "".join(traceback.format_tb(_users_frames(error.__traceback__), -_FRAMES_IN_BRIEF))
+    if len(frames) > _CHARACTERS_IN_BRIEF:
+        frames = f"  ...{frames[-_CHARACTERS_IN_BRIEF:]}"
+    message = "".join(traceback.format_exception_only(type(error), error)).rstrip()
+    if len(message) > _CHARACTERS_IN_BRIEF:
+        message = f"{message[:_CHARACTERS_IN_BRIEF]} ..."
+    return f"Traceback (most recent call last):\n{frames}{message}"
 
 
 def with_source_lines(text: str) -> str:

@@ -106,8 +106,8 @@ class SparkContext(Sources):
             SparkContext._active_spark_context = self
             try:
                 self._connect(pyFiles or [])
-            except BaseException:
-                self._stop(failed=True)
+            except BaseException as error:
+                self._stop(error)
                 raise
 
     def _connect(self, python_files: list[str]) -> None:
@@ -176,22 +176,22 @@ class SparkContext(Sources):
 
     def stop(self) -> None:
         """Cancels what runs, and frees runners, cached partitions and temporary files. The program's end does too."""
-        self._stop(failed=False)
+        self._stop(None)
 
-    def _stop(self, failed: bool) -> None:
+    def _stop(self, error: BaseException | None) -> None:
         with self._lock:
             if self._is_deferred() and SparkContext._active_spark_context:
                 self._start_deferred()
             if self._is_active():
                 SparkContext._active_spark_context = None
                 local_properties().clear()
-                self._driver.stop(exit_code=int(failed))
+                self._driver.stop(error)
 
     def __enter__(self) -> SparkContext:
         return self
 
     def __exit__(self, type: Any, value: Any, trace: Any) -> None:
-        self._stop(failed=isinstance(value, Exception))
+        self._stop(value if isinstance(value, Exception) else None)
 
     def __repr__(self) -> str:
         return f"<SparkContext master={self.master} appName={self.appName}>"
@@ -355,7 +355,7 @@ class SparkContext(Sources):
 def _stop_at_exit() -> None:
     if active := SparkContext._active_spark_context:
         # Python sets last_value for an exception that nobody has caught. At a prompt that is no failure.
-        active._stop(failed=hasattr(sys, "last_value") and not hasattr(sys, "ps1"))
+        active._stop(None if hasattr(sys, "ps1") else getattr(sys, "last_value", None))
 
 
 def _forget_in_forked_child() -> None:

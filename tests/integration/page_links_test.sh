@@ -39,3 +39,8 @@ link=$(fetch "$first" | grep -o 'proxy/application_[0-9_]*/log')
 python3 -c 'import sys, urllib.request as web
 print(web.build_opener(web.ProxyHandler({})).open(sys.argv[1], timeout=60).url)' "$first$link" >"$scratch/led"
 expect_contains "$(cat "$scratch/led")" _01_000001
+
+# A daemon that does not answer has no link.
+kill_hard "$(pid_of journalnode-jn2)"
+has_no_link() { fetch "$1" | grep "$2" | grep -qv href; }  # URL ROW
+eventually 30 has_no_link "http://$(conf_value dfs.namenode.http-address.ns1.nn2)/" '>unreachable<'

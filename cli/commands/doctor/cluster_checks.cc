@@ -54,7 +54,10 @@ Status CheckDfs(const Configuration& conf, std::vector<Daemon>* daemons, Finding
   if (uri.scheme != "hdfs") return Status::Ok();
   // Their pages matter most when none of them serves.
   if (const auto pages = WebAddresses(conf, uri.authority); pages.ok()) {
-    for (const HostPort& web : *pages) daemons->push_back({"NameNode", web});
+    ASSIGN_OR_RETURN(const auto listed, conf.GetRaw("dfs.ha.namenodes." + uri.authority));
+    const std::vector<std::string> ids = SplitList(listed.value_or(""));
+    for (size_t i = 0; i < pages->size(); ++i)
+      daemons->push_back({i < ids.size() ? "NameNode " + ids[i] : "NameNode", (*pages)[i]});
   } else {
     findings->Note(pages.status().message(), "set it, for this command and `hdfs fsck`");
   }
@@ -150,7 +153,8 @@ StatusOr<DaemonAnswer> Ask(const Daemon& daemon) {
   answer.asked_ms = Clock::Real()->WallMillis();
   auto page = http.Get(daemon.web, "/jmx");
   answer.answered_ms = Clock::Real()->WallMillis();
-  if (!page.ok()) return page.status().WithContext(answer.who + " does not answer");
+  if (!page.ok())
+    return page.status().WithContext("the web page of " + answer.who + " does not answer");
   answer.jmx = std::move(page->body);
   return answer;
 }

@@ -536,6 +536,7 @@ void DagScheduler::Succeeded(StageId id, StageState& stage, RunnerId runner, Tas
   if (counts) {
     stage.report.counters.Merge(outcome.counters);
     counters_.Merge(outcome.counters);
+    if (stage.complete() && stage.wanted) DescribeWork(stage);
     Job* const job = stage.plan->shuffle_map && !outcome.result.empty() ? JobOf(id) : nullptr;
     if (job != nullptr) job->map_results.push_back(std::move(outcome.result));
   }

@@ -249,7 +249,7 @@ class DagScheduler {
              std::string_view group = counter::kJobGroup);
   StageStatus StatusOf(const StageState& stage) const;
   // Notes which operators the stage runs and which shuffles it reads. Both depend on what is cached,
-  // so it is called when the stage is made and again when it begins.
+  // so it is called when the stage is made, when it begins, and when its tasks are done.
   void DescribeWork(StageState& stage) const;
   StageDetail DetailOf(const StageState& stage) const;
   // Returns a map stage's partition sizes. They stay known when its outputs have gone.

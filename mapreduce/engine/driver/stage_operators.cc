@@ -17,12 +17,13 @@ struct RunningNode {
   std::vector<LineageId> inputs;  // The nodes of the same stage whose records it takes.
 };
 
-RunningNode HowItRuns(const Lineage& lineage, const CacheLocations& cache, LineageId id) {
+RunningNode HowItRuns(const Lineage& lineage, const CacheLocations& cache, LineageId id,
+                      bool found_all) {
   RunningNode running{lineage.Find(id)};
   if (running.node == nullptr) return running;
   if (running.node->storage.cached()) {
-    running.cache =
-        cache.HoldsAll(id, running.node->partitions) ? CacheUse::kReads : CacheUse::kFills;
+    running.cache = found_all || cache.HoldsAll(id, running.node->partitions) ? CacheUse::kReads
+                                                                              : CacheUse::kFills;
   }
   if (running.cache == CacheUse::kReads) return running;
   for (const Dependency& dependency : running.node->parents) {
@@ -35,10 +36,11 @@ RunningNode HowItRuns(const Lineage& lineage, const CacheLocations& cache, Linea
 // Returns each node after its inputs, one whole branch after the other. It does not recurse, because
 // a loop can make a chain of any length.
 std::vector<RunningNode> NodesThatRun(const Lineage& lineage, const CacheLocations& cache,
-                                      LineageId last) {
+                                      LineageId last, bool found_all) {
   std::vector<RunningNode> nodes;
   std::set<LineageId> seen;
-  std::vector<std::pair<RunningNode, size_t>> path = {{HowItRuns(lineage, cache, last), 0}};
+  std::vector<std::pair<RunningNode, size_t>> path = {
+      {HowItRuns(lineage, cache, last, found_all), 0}};
   while (!path.empty()) {
     auto& [running, inputs_visited] = path.back();
     if (inputs_visited == running.inputs.size()) {
@@ -46,7 +48,7 @@ std::vector<RunningNode> NodesThatRun(const Lineage& lineage, const CacheLocatio
       path.pop_back();
     } else if (const LineageId input = running.inputs[inputs_visited++];
                seen.insert(input).second) {
-      path.emplace_back(HowItRuns(lineage, cache, input), 0);
+      path.emplace_back(HowItRuns(lineage, cache, input, found_all), 0);
     }
   }
   return nodes;
@@ -62,11 +64,11 @@ std::string NameInReport(const std::string& name) {
 }
 
 std::vector<OperatorDetail> OperatorsOfStage(const Lineage& lineage, const CacheLocations& cache,
-                                             LineageId last) {
+                                             LineageId last, bool found_all) {
   std::vector<OperatorDetail> operators;
   OperatorCall previous;
   LineageId previous_node;
-  for (const RunningNode& running : NodesThatRun(lineage, cache, last)) {
+  for (const RunningNode& running : NodesThatRun(lineage, cache, last, found_all)) {
     std::vector<OperatorCall> calls = running.node->calls;
     if (calls.empty()) calls.push_back({running.node->name, running.node->where});
     if (running.cache == CacheUse::kReads) calls.erase(calls.begin(), calls.end() - 1);

@@ -75,7 +75,17 @@ void DagScheduler::JudgeSkew(StageState& stage) const {
 }
 
 void DagScheduler::DescribeWork(StageState& stage) const {
-  stage.detail.operators = OperatorsOfStage(*lineage_, cache_, stage.plan->last);
+  if (stage.detail.succeeded > 0) {
+    // Stages that begin side by side all expect to fill the cache, but most find it filled when
+    // their tasks get a slot. Only the tasks' counters know.
+    const Counters& counters = stage.report.counters;
+    if (counters.Get(counter::kTuskGroup, counter::kCacheHits) == 0 ||
+        counters.Get(counter::kTuskGroup, counter::kCacheMisses) > 0) {
+      return;
+    }
+  }
+  stage.detail.operators = OperatorsOfStage(*lineage_, cache_, stage.plan->last,
+                                            /*found_all=*/stage.detail.succeeded > 0);
   stage.detail.parents.clear();
   for (const ShuffleId shuffle : NeededShuffles(stage)) {
     stage.detail.parents.push_back(map_stages_.at(shuffle));

@@ -47,6 +47,11 @@ HttpResponse ListPage(JobHistory& history, const PageHeader& header) {
     row.note = job.diagnostics;
   }
   body += HtmlJobs(rows, "No job has ended yet.");
+  if (!rows.empty()) {
+    body += Markup(
+        "<p class=\"subtitle\">Times count from the start of a job's driver, as on the job's "
+        "page.</p>\n");
+  }
   return HttpResponse::Html(HtmlPage(header, "History", body));
 }
 

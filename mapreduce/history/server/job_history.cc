@@ -5,6 +5,7 @@
 #include "client/shared_directory.h"
 #include "common/base/log.h"
 #include "common/base/path.h"
+#include "common/http/daemon_page.h"
 #include "mapreduce/history/job_tasks.h"
 
 namespace tusk::mapreduce {
@@ -137,7 +138,7 @@ void JobHistory::Remember(const std::string& id, const ProgramReport& report) {
                status.state,
                status.start_ms,
                status.finish_ms,
-               status.diagnostics.substr(0, kLongestDiagnostics),
+               ErrorInBrief(status.diagnostics).substr(0, kLongestDiagnostics),
                log_url};
 }
 

@@ -34,7 +34,7 @@ struct FinishedJob {
   ProgramState state = ProgramState::kSucceeded;
   int64_t start_ms = 0;
   int64_t finish_ms = 0;
-  std::string diagnostics;          // Only their beginning.
+  std::string diagnostics;          // Only in brief.
   std::string failed_task_log_url;  // Empty unless a task has made the job fail.
 };
 

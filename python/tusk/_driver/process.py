@@ -17,6 +17,7 @@ from tusk._driver.link import Link
 from tusk._driver.settings import INHERITED_SOCKET, engine_settings
 from tusk._driver.shipping import ship_at_start
 from tusk._installation import home
+from tusk._tracebacks import in_brief
 from tusk._worker.added_files import ADDED_FOLDER
 from tusk.conf import SparkConf
 from tusk.errors import SparkException
@@ -28,6 +29,7 @@ class DriverProcess:
         if INHERITED_SOCKET in os.environ:
             self.folder, self.files_root = "", os.path.abspath(ADDED_FOLDER)
             os.makedirs(self.files_root, exist_ok=True)
+            self._shared_folder = os.getcwd()
             self.link = Link(_inherited_socket(), lambda: "the driver has ended")
             return
         settings = engine_settings(conf)
@@ -35,6 +37,7 @@ class DriverProcess:
         os.makedirs(disk, exist_ok=True)
         self.folder = os.path.abspath(tempfile.mkdtemp(prefix="tusk-session-", dir=disk))
         self.files_root = os.path.join(self.folder, "added")
+        self._shared_folder = self.folder
         try:
             self._start(conf, settings)
         except BaseException:
@@ -70,8 +73,13 @@ class DriverProcess:
                     return words[-1].strip()
         return f"the driver has ended with exit code {code}: stop this SparkContext and make a new one"
 
-    def stop(self, exit_code: int) -> None:
-        self.link.close(exit_code)
+    def stop(self, error: BaseException | None) -> None:
+        """With an `error` the job fails, and the driver takes its diagnostics from the file that is written here."""
+        if error is not None:
+            path = os.path.join(self._shared_folder, ".tusk-exception")
+            with contextlib.suppress(OSError), open(path, "wb") as file:
+                file.write(in_brief(error).encode(errors="backslashreplace"))
+        self.link.close(exit_code=int(error is not None))
         if self._process is None:
             return
         try:

@@ -93,7 +93,11 @@ class ApplicationProxy {
     if (page.status >= 400 && report.type == kTuskApplicationType &&
         request.parameters["rest"] == "log") {
       const std::string log = MasterLogUrl(*core_, report.current_attempt);
-      return log.empty() ? ToAttempts(report) : HttpResponse::Redirect(log, 302);
+      if (!log.empty()) return HttpResponse::Redirect(log, 302);
+      return Notice(Header(request), 404, report,
+                    Markup("No log of a failed task is known. {}",
+                           {report.unmanaged ? kUnmanagedMasterHasNoLog : ""}),
+                    0);
     }
     // A driver that crashed, or never began, may have left the history server nothing.
     if (WasCutShort(report) && page.status >= 400) return ToAttempts(report);
@@ -237,10 +241,13 @@ bool HasOwnPage(const ApplicationReport& report) {
 }
 
 std::string FailureLogUrl(const ResourceManager& core, const ApplicationReport& report) {
-  if (report.type == kTuskApplicationType && HasOwnPage(report)) {
+  std::string master_log = MasterLogUrl(core, report.current_attempt);
+  // A driver's diagnostics begin with "task 3 of stage 2" if a task has made its job fail.
+  const bool has_log = !master_log.empty() || report.diagnostics.starts_with("task ");
+  if (report.type == kTuskApplicationType && HasOwnPage(report) && has_log) {
     return "/proxy/" + report.id.ToString() + "/log";
   }
-  return MasterLogUrl(core, report.current_attempt);
+  return master_log;
 }
 
 void AddApplicationProxy(HttpServer* server, const ResourceManager* core,

@@ -68,15 +68,23 @@ HttpResponse JobsPage(const ResourceManager& core, const PageHeader& header) {
   const Html none = Markup(
       "No job has been submitted since the ResourceManager started. Try <code>tusk job run "
       "wordcount INPUT OUTPUT</code>.");
-  return HttpResponse::Html(
-      HtmlPage(header, "Jobs", ClusterTiles(core) + HtmlJobs(rows, none) + HtmlMetricsLinks()));
+  Html body = ClusterTiles(core) + HtmlJobs(rows, none);
+  if (!rows.empty()) {
+    body += Markup(
+        "<p class=\"subtitle\">Times count from a job's submission, so they include the wait for "
+        "its driver to start.</p>\n");
+  }
+  return HttpResponse::Html(HtmlPage(header, "Jobs", body + HtmlMetricsLinks()));
 }
 
 HttpResponse WorkersPage(const ResourceManager& core, const PageHeader& header,
                          const std::string& datanodes_url) {
   std::vector<HtmlCells> rows;
   for (const NodeReport& node : core.Nodes()) {
-    rows.push_back({HtmlLink("http://" + node.http_address + "/", node.id.ToString()),
+    const bool answers = node.state == NodeState::kRunning || node.state == NodeState::kUnhealthy ||
+                         node.state == NodeState::kDecommissioning;
+    const Html name = node.id.ToString();
+    rows.push_back({answers ? HtmlLink("http://" + node.http_address + "/", name) : name,
                     HtmlState(NodeStateName(node.state)), node.rack, node.containers,
                     MemoryOf(node.used, node.capability), CoresOf(node.used, node.capability),
                     node.health_report});
@@ -135,6 +143,7 @@ HttpResponse ApplicationPage(const ResourceManager& core, const PageHeader& head
                                                     WithReadableResources(report.diagnostics)});
     row.note.clear();
   }
+  if (report.unmanaged) body += HtmlParagraph(kUnmanagedMasterHasNoLog);
   body += HtmlJobs({row}, "") + AttemptTables(core, report, *attempts);
   return HttpResponse::Html(HtmlPage(header, text, body));
 }

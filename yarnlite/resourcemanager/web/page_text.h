@@ -8,6 +8,10 @@
 
 namespace tusk::yarnlite {
 
+inline constexpr char kUnmanagedMasterHasNoLog[] =
+    "This job's driver is outside the cluster and has no log here. Its output is in the terminal "
+    "that submitted the job.";
+
 // Diagnostics name resources as Hadoop's tools expect them. This rewrites each
 // "<memory:1024, vCores:1>" as "1.00 GB and 1 core".
 std::string WithReadableResources(std::string_view diagnostics);
