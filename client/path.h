@@ -13,6 +13,6 @@ namespace tusk::client {
 std::string NormalizePath(std::string_view path);
 
 // "/a" of "/a/b", "/" of "/a", "" of "/".
-std::string ParentPath(std::string_view path);
+TUSK_EXPORT std::string ParentPath(std::string_view path);
 
 }  // namespace tusk::client

@@ -4,10 +4,11 @@
 #include <string>
 
 #include "client/file_system.h"
+#include "common/base/macros.h"
 
 namespace tusk::client {
 
 // Makes `directory` and its missing parents with mode 1777. What exists already is left as it is.
-Status MakeSharedDirectory(FileSystem& files, const std::string& directory);
+TUSK_EXPORT Status MakeSharedDirectory(FileSystem& files, const std::string& directory);
 
 }  // namespace tusk::client

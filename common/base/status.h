@@ -128,7 +128,7 @@ class [[nodiscard]] TUSK_EXPORT Status {
   std::unique_ptr<Rep> rep_;
 };
 
-std::ostream& operator<<(std::ostream& out, const Status& status);
+TUSK_EXPORT std::ostream& operator<<(std::ostream& out, const Status& status);
 
 // Drops a status on purpose; `why` is for the reader.
 inline void IgnoreError(const Status&, const char* /*why*/) {}

@@ -1,6 +1,8 @@
 tusk_folders(link)
+# The runner's library takes the formats from libtusk; only a test links them itself.
 tusk_library(mapreduce_committer SRCS dfs_output_committer.cc
-             DEPS mapreduce_client mapreduce_formats mapreduce_plan client common_base)
+             DEPS mapreduce_client mapreduce_plan client common_base
+                  $<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:mapreduce_formats>)
 tusk_test(mapreduce_committer_test SRCS dfs_output_committer_test.cc DEPS mapreduce_committer mapreduce_client common_testing
           LABELS unit)
 
@@ -77,6 +79,8 @@ endif()
 add_library(Tusk::tusk ALIAS libtusk)
 
 # libtusk before the static parts: what both have (the registry of operators above all) is libtusk's.
+# So libtusk must export whatever the runner uses of its parts, but for the helpers of common/base. One hidden
+# function would bring a second copy of its whole unit (tests/integration/libraries_test.sh).
 add_library(tusk_runner MODULE ${CMAKE_CURRENT_BINARY_DIR}/libtusk.cc)
 target_link_libraries(tusk_runner PRIVATE libtusk -Wl,--whole-archive $<TARGET_FILE:mapreduce_server>
                                           -Wl,--no-whole-archive mapreduce_server)

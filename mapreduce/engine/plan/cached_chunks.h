@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "common/base/macros.h"
 #include "mapreduce/engine/plan/task_context.h"
 
 namespace tusk::mapreduce {
@@ -25,7 +26,7 @@ struct TUSK_EXPORT CachedChunks final : CachedPartition {
 // nothing is kept.
 //
 // Threads: the attempt's own.
-class CacheWriter {
+class TUSK_EXPORT CacheWriter {
  public:
   CacheWriter(TaskContext* task, LineageId node, int partition, StorageLevel level);
 

@@ -9,11 +9,12 @@
 #include <string>
 #include <string_view>
 
+#include "common/base/macros.h"
 #include "mapreduce/engine/plan/engine.h"
 
 namespace tusk::mapreduce {
 
-struct CommitRecord {
+struct TUSK_EXPORT CommitRecord {
   int driver_attempt = 0;
   uint64_t inode = 0;  // Of the work directory; its rename to `target` keeps it.
   std::string target;

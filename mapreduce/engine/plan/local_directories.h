@@ -7,9 +7,11 @@
 #include <string>
 #include <vector>
 
+#include "common/base/macros.h"
+
 namespace tusk::mapreduce {
 
-class LocalDirectories {
+class TUSK_EXPORT LocalDirectories {
  public:
   // Not empty; the folders need not exist yet.
   explicit LocalDirectories(std::vector<std::string> paths) : paths_(std::move(paths)) {}
