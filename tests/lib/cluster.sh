@@ -17,7 +17,7 @@ export TUSK_PORTS_OWNER=$scratch
 # Whatever a sanitizer finds in any process below this one - a daemon, a container, a command, a program
 # of the test - goes into a file of its own here, not into an output that somebody may throw away.
 sanitizer_reports=$scratch/sanitizer-reports
-mkdir "$sanitizer_reports"
+mkdir -m 1777 "$sanitizer_reports"  # Some tests run daemons and containers as other users.
 for options in ASAN_OPTIONS LSAN_OPTIONS UBSAN_OPTIONS TSAN_OPTIONS; do
   export $options="${!options:+${!options}:}log_path=$sanitizer_reports/report:log_exe_name=1"
 done

@@ -70,6 +70,15 @@ int Main(int argc, char** argv) {
 }  // namespace
 }  // namespace tusk::yarnlite
 
+#if defined(__has_feature)
+#if __has_feature(address_sanitizer)
+// LeakSanitizer traces its process at the end, which the kernel forbids for a setuid program.
+extern "C" [[gnu::visibility("default")]] int __lsan_is_turned_off() {
+  return 1;
+}
+#endif
+#endif
+
 int main(int argc, char** argv) {
   return tusk::yarnlite::Main(argc, argv);
 }
