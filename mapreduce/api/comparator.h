@@ -108,7 +108,9 @@ class TypedOrder final : public UserOrder {
   int Ask(std::string_view a, std::string_view b) const override {
     // The reducer reports a key that does not decode.
     if (!DecodeWithViews(a, &a_, &kept_a_) || !DecodeWithViews(b, &b_, &kept_b_)) return 0;
-    if constexpr (HasCompare<C, K>) {
+    if constexpr (!kFits) {
+      return 0;  // The job is refused in one sentence, to which the compiler shall add nothing.
+    } else if constexpr (HasCompare<C, K>) {
       const auto order = comparator_.Compare(a_, b_);
       return order < 0 ? -1 : order == 0 ? 0 : 1;
     } else {

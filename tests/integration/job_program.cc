@@ -53,10 +53,13 @@ int SortAgainAndAgain(tusk::Program& program, int count, const std::string& sign
   return 0;
 }
 
+bool is_forked_child = false;
+
 int SortBesideChildren(tusk::Program& program) {
   for (const int signal : {0, SIGTERM, SIGKILL}) {
     const pid_t child = ::fork();
     if (child == 0) {
+      is_forked_child = true;
       if (signal == 0) std::exit(0);
       for (;;) ::pause();
     }
@@ -70,6 +73,11 @@ int SortBesideChildren(tusk::Program& program) {
 }
 
 }  // namespace
+
+// A forked child has lost the other threads, so LeakSanitizer would take all that they held for leaks.
+extern "C" [[gnu::visibility("default")]] int __lsan_is_turned_off() {
+  return is_forked_child ? 1 : 0;
+}
 
 int main(int argc, char** argv) {
   auto program = tusk::Program::Open(argc, argv);

@@ -5,12 +5,15 @@
 . "$(dirname "$0")/../lib/cluster.sh"
 root=$(cd "$(dirname "$0")/../.." && pwd)
 compiler=$(sed -n 's/^CMAKE_CXX_COMPILER:[A-Z]*=//p' "$TUSK_BIN/../CMakeCache.txt")
+all_errors=-fmax-errors=0
+if [[ $compiler == *clang* ]]; then all_errors=-ferror-limit=0; fi
 
 for program in "$root"/tests/out_of_tree/refused*.cc; do
-  "$compiler" -std=c++20 -I "$root/include" -I "$root" -fsyntax-only "$program" 2>"$scratch/said" && fail "it compiles"
+  "$compiler" -std=c++20 -I "$root/include" -I "$root" -fsyntax-only $all_errors "$program" 2>"$scratch/said" &&
+    fail "it compiles"
   sed -n 's,^ *// refused: ,,p' "$program" | sort >"$scratch/expected"
   # GCC: "static assertion failed: SENTENCE"; clang adds the condition, and quotes the sentence.
-  sed -n -e 's/.*static assertion failed\( due to requirement .*\)\{0,1\}: //p' "$scratch/said" | sed 's/^"\(.*\)"$/\1/' |
+  sed -n -e "s/.*static assertion failed\( due to requirement '.*'\)\{0,1\}: //p" "$scratch/said" | sed 's/^"\(.*\)"$/\1/' |
     sort >"$scratch/sentences"
   diff "$scratch/expected" "$scratch/sentences" || fail "the compiler says something else"
   expect_equal "$(grep -c 'error: ' "$scratch/said")" "$(wc -l <"$scratch/expected")" "errors of the compiler"
