@@ -24,8 +24,10 @@ for next in nn3 nn1 nn2 nn3 nn2 nn1; do
   eventually 20 tusk haadmin -failover "$(active)" $next
   expect_equal "$(active)" $next "the active one"
 done
-expect_failure tusk haadmin -failover nn3 nn2
-expect_contains "$failure" "nn1 is active, not nn3"
+# nn2 has just given up the role. Until it has caught up, it is refused for that reason first.
+names_the_active() { ! failure=$(tusk haadmin -failover nn3 nn2 2>&1) && [[ $failure == *"nn1 is active, not nn3"* ]]; }
+eventually 20 names_the_active
+expect_equal "$(active)" nn1 "the active one after the refusal"
 
 tusk dfs -mkdir /kept
 kill_hard "$(pid_of namenode-nn2)"

@@ -29,13 +29,13 @@ SimOpenFiles::SimOpenFiles(SimRun* run, int node, std::vector<SimNamenode*> name
 
 // ---- calls -------------------------------------------------------------------------------------
 
-void SimOpenFiles::Ask(const Call& call, Done done) {
+void SimOpenFiles::Ask(const Call& call, const Done& done) {
   const Caller caller{.user = {.name = "hdfs"},
                       .host = "10.0.0." + std::to_string(node_),
                       .client_id = "open-file-writer",
                       .call_id = ++calls_};
   Try([=](Namesystem* ns, const std::function<void(SimAnswer)>& reply) { reply(call(caller, ns)); },
-      std::move(done));
+      done);
 }
 
 void SimOpenFiles::Try(const SimCall& call, const Done& done) {

@@ -38,7 +38,7 @@ class SimOpenFiles {
   using Call = std::function<SimAnswer(const namenode::Caller&, namenode::Namesystem*)>;
 
   // Asks one NameNode after the other until there is an answer.
-  void Ask(const Call& call, Done done);
+  void Ask(const Call& call, const Done& done);
   void Try(const SimCall& call, const Done& done);
   // Goes on with `next` after Ok; else the writer dies.
   Done OrDie(Done next);
