@@ -43,7 +43,7 @@ if(TUSK_SANITIZE)
 endif()
 
 # One compiler for each core, but no more than fit into memory, a container's limit included. The
-# largest unit, one of tests, takes nearly this many MB.
+# largest unit takes about 1,200 MB; each compiler is given this many.
 set(compiler_mb 1500)
 cmake_host_system_information(RESULT memory_mb QUERY TOTAL_PHYSICAL_MEMORY)
 if(EXISTS /sys/fs/cgroup/memory.max)

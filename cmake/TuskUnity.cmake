@@ -13,7 +13,8 @@ endif()
 # tusk_unit(NAME [COLD] LIBRARY...): in a unity build, these libraries are one library NAME, and their own
 # names are aliases of it. A program that needs any of them links all of them and all that they need, so
 # only libraries that go into the same programs belong together.
-# COLD: no block, record or edit passes through this code, so it is optimized for the time to compile it.
+# COLD: little time is spent in this code, so it is optimized for the time to compile it. The copy loops of
+# `hdfs dfs` and the NodeManager's shuffle are in such units; `bench/run --against` shows what that costs.
 function(tusk_unit name)
   cmake_parse_arguments(ARG "COLD" "" "" ${ARGN})
   if(NOT TUSK_UNITY)
