@@ -5,6 +5,8 @@
 
 #include <cstdint>
 
+#include "common/base/utf8.h"
+
 namespace tusk {
 namespace {
 
@@ -57,6 +59,13 @@ TEST(TextTest, SplitKeepsEmptyPartsAndJoinWithUndoesIt) {
 
 TEST(TextTest, AReplacementIsNotSearchedAgain) {
   EXPECT_EQ(ReplaceAll("a_PORT/_PORT", "_PORT", "_PORT1"), "a_PORT1/_PORT1");
+}
+
+TEST(TextTest, APrefixSplitsNoCharacter) {
+  EXPECT_EQ(Utf8Prefix("a€b", 3), "a");
+  EXPECT_EQ(Utf8Prefix("a€b", 4), "a€");
+  EXPECT_EQ(Utf8Prefix("a€b", 5), "a€b");
+  EXPECT_EQ(Utf8Prefix("€", 2), "");
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 
 #include "common/base/quantity.h"
 #include "common/base/text.h"
+#include "common/base/utf8.h"
 
 namespace tusk {
 namespace {
@@ -13,9 +14,7 @@ namespace {
 std::string ShortenedNote(const std::string& text) {
   constexpr size_t kLongest = 200;
   if (text.size() <= kLongest) return text;
-  size_t end = std::min(text.rfind(' ', kLongest), kLongest);
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80U) --end;
-  return text.substr(0, end) + " ...";
+  return std::string(Utf8Prefix(text, std::min(text.rfind(' ', kLongest), kLongest))) + " ...";
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <cstdio>
 
 #include "client/file_system.h"
+#include "common/base/utf8.h"
 
 namespace tusk::mapreduce {
 namespace {
@@ -40,11 +41,9 @@ std::string TaskFileName(std::string_view name, bool of_mapper, int partition) {
 }
 
 std::string Quoted(std::string_view text) {
-  size_t size = std::min<size_t>(text.size(), 60);
-  while (size > 0 && size < text.size() && (text[size] & 0xC0) == 0x80) --size;  // Within a letter.
-  std::string shown(text.substr(0, size));
+  std::string shown(Utf8Prefix(text, 60));
   std::ranges::replace_if(shown, IsControl, ' ');
-  return "\"" + shown + (size < text.size() ? "...\"" : "\"");
+  return "\"" + shown + (shown.size() < text.size() ? "...\"" : "\"");
 }
 
 StatusOr<std::string> NamedOutputs::Prepare(std::string_view name) {

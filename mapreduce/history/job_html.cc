@@ -1,5 +1,7 @@
 #include "mapreduce/history/job_html.h"
 
+#include <algorithm>
+
 #include "common/base/quantity.h"
 #include "common/base/text.h"
 
@@ -102,9 +104,17 @@ const char* AttemptStateName(AttemptState state) {
   return kNames[static_cast<int>(state)];
 }
 
-Html AttemptLogLink(const AttemptDetail& attempt, const Html& label) {
+std::string AttemptLogUrl(const AttemptDetail& attempt) {
   // Any user can write a report, and a link such as "javascript:" must not reach the page.
-  return attempt.log_url.starts_with("http://") ? HtmlLink(attempt.log_url, label) : Html();
+  constexpr size_t kLongestUrl = 500;
+  const std::string& url = attempt.log_url;
+  const bool printable = std::ranges::all_of(url, [](char c) { return c > ' ' && c <= '~'; });
+  return url.starts_with("http://") && url.size() <= kLongestUrl && printable ? url : "";
+}
+
+Html AttemptLogLink(const AttemptDetail& attempt, const Html& label) {
+  const std::string url = AttemptLogUrl(attempt);
+  return url.empty() ? Html() : HtmlLink(url, label);
 }
 
 }  // namespace tusk::mapreduce

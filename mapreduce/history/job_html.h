@@ -28,7 +28,8 @@ std::string CountOf(int64_t count, const std::string& noun);
 std::string NumberRanges(const std::vector<int>& numbers);
 
 const char* AttemptStateName(AttemptState state);
-// Returns nothing if the attempt has no log.
+// Both return nothing if the attempt has no log, or if its address is not one of plain HTTP.
+std::string AttemptLogUrl(const AttemptDetail& attempt);
 Html AttemptLogLink(const AttemptDetail& attempt, const Html& label);
 
 }  // namespace tusk::mapreduce

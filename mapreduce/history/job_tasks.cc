@@ -123,11 +123,7 @@ std::string FailedTaskLogUrl(const ProgramStatus& status, const ProgramDetail& d
   if (status.state != ProgramState::kFailed) return "";
   const JobView job(status, detail, status.finish_ms);
   const AttemptDetail* const attempt = AttemptToBlame(job);
-  if (attempt == nullptr) return "";
-  constexpr size_t kLongestUrl = 500;
-  const std::string& url = attempt->log_url;
-  const bool printable = std::ranges::all_of(url, [](char c) { return c > ' ' && c <= '~'; });
-  return url.starts_with("http://") && url.size() <= kLongestUrl && printable ? url : "";
+  return attempt == nullptr ? "" : AttemptLogUrl(*attempt);
 }
 
 Html FailedAttempts(const JobView& job) {

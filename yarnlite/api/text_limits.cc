@@ -1,5 +1,7 @@
 #include "yarnlite/api/text_limits.h"
 
+#include "common/base/utf8.h"
+
 namespace tusk::yarnlite {
 namespace {
 
@@ -15,10 +17,6 @@ Status CheckNoZeroByte(const std::string& what, std::string_view text) {
   if (text.find('\0') == std::string_view::npos) return Status::Ok();
   return InvalidArgumentError(what + " has a zero byte, which no program can be given",
                               Reason::kYarn);
-}
-
-bool IsInsideCharacter(char byte) {
-  return (static_cast<unsigned char>(byte) & 0xC0) == 0x80;
 }
 
 }  // namespace
@@ -73,10 +71,9 @@ Status CheckSubmission(const ApplicationSubmission& submission) {
 
 std::string Shortened(std::string_view text, size_t max_bytes) {
   if (text.size() <= max_bytes) return std::string(text);
-  size_t head = max_bytes / 2;
+  const size_t head = Utf8Prefix(text, max_bytes / 2).size();
   size_t tail = text.size() - max_bytes / 2;
-  while (head > 0 && IsInsideCharacter(text[head])) --head;
-  while (tail < text.size() && IsInsideCharacter(text[tail])) ++tail;
+  while (tail < text.size() && IsUtf8Continuation(text[tail])) ++tail;
   return std::string(text.substr(0, head)) + " [" + std::to_string(tail - head) +
          " bytes left out] " + std::string(text.substr(tail));
 }

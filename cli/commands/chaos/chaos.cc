@@ -140,7 +140,7 @@ StatusOr<Lines> Chaos::Pause(const std::string& target) {
   for (const LocalDaemon& daemon : daemons) {
     RETURN_IF_ERROR(StopSlowing(daemon.spec()));  // it would let it go on
     if (!daemon.Signal(SIGSTOP)) return NotRunning(daemon.spec(), options_.dir);
-    done.push_back(daemon.spec().name + " stands still" + ProcessText(daemon));
+    done.push_back(daemon.spec().name + " is paused" + ProcessText(daemon));
   }
   return done;
 }

@@ -15,7 +15,7 @@ namespace {
 
 constexpr const char* kChaosUsage =
     "usage: tusk chaos kill      TARGET [--dir DIR]   kill -9\n"
-    "       tusk chaos pause     TARGET [--dir DIR]   stands still, its connections stay open\n"
+    "       tusk chaos pause     TARGET [--dir DIR]   kill -STOP: its connections stay open\n"
     "       tusk chaos slow      TARGET [--dir DIR]   runs a tenth of the time\n"
     "       tusk chaos corrupt   TARGET [--dir DIR]   changes a byte of a replica on the disk\n"
     "       tusk chaos fill      TARGET [--dir DIR]   leaves no room on its disk\n"

@@ -15,11 +15,6 @@
 namespace tusk::cli {
 namespace {
 
-int FailJar(const Invocation& invocation, const std::string& why) {
-  std::fprintf(stderr, "%s: %s\n", invocation.program.c_str(), why.c_str());
-  return kExitError;
-}
-
 // The release's own configuration folder comes last: it supplies log4j.properties.
 StatusOr<std::string> ClassPath(const Invocation& invocation) {
   const std::string home = Variable("HADOOP_HOME");
@@ -47,7 +42,7 @@ StatusOr<std::string> ClassPath(const Invocation& invocation) {
 int ExecJava(const Invocation& invocation, const char* main_class,
              const std::string& more_jars = "") {
   const auto path = ClassPath(invocation);
-  if (!path.ok()) return FailJar(invocation, path.status().message());
+  if (!path.ok()) return Fail(invocation.program, path.status());
   const std::string java_home = Variable("JAVA_HOME");
   std::vector<std::string> words = {java_home.empty() ? "java" : java_home + "/bin/java",
                                     "-Djava.net.preferIPv4Stack=true"};
@@ -61,8 +56,8 @@ int ExecJava(const Invocation& invocation, const char* main_class,
   argv.push_back(nullptr);
   ::execvp(argv[0], argv.data());
   const std::string why = std::strerror(errno);
-  return FailJar(invocation,
-                 "cannot run " + words[0] + ": " + why + "; install Java or set JAVA_HOME");
+  return Fail(invocation.program, UnavailableError("cannot run " + words[0] + ": " + why +
+                                                   "; install Java or set JAVA_HOME"));
 }
 
 // Libraries name hadoop-streaming.jar, or a streaming jar that need not exist. A user's own jar may
@@ -98,7 +93,7 @@ int RunDistCp(Invocation& invocation) {
 int RunClassPath(Invocation& invocation) {
   if (!invocation.args.empty()) return ExecJava(invocation, "org.apache.hadoop.util.Classpath");
   const auto path = ClassPath(invocation);
-  if (!path.ok()) return FailJar(invocation, path.status().message());
+  if (!path.ok()) return Fail(invocation.program, path.status());
   std::puts(path->c_str());
   return kExitOk;
 }

@@ -5,6 +5,8 @@
 #include <set>
 #include <utility>
 
+#include "common/base/utf8.h"
+
 namespace tusk::mapreduce {
 namespace {
 
@@ -58,9 +60,7 @@ std::vector<RunningNode> NodesThatRun(const Lineage& lineage, const CacheLocatio
 
 std::string NameInReport(const std::string& name) {
   if (name.size() <= kLongestName) return name;
-  size_t end = kLongestName;
-  while (end > 0 && (name[end] & 0xc0) == 0x80) --end;  // A UTF-8 character stays whole.
-  return name.substr(0, end) + "…";
+  return std::string(Utf8Prefix(name, kLongestName)) + "…";
 }
 
 std::vector<OperatorDetail> OperatorsOfStage(const Lineage& lineage, const CacheLocations& cache,
