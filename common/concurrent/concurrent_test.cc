@@ -107,7 +107,7 @@ TEST(SharedMutexTest, WritersExcludeReaders) {
   EXPECT_FALSE(torn);
 }
 
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+#ifndef TUSK_SANITIZED  // A sanitizer needs address space of its own for each thread.
 // Leaves room for the stacks of `threads` more threads. A user's limit of threads would not hold
 // for root, who may run this.
 void LeaveRoomFor(int threads) {
