@@ -57,6 +57,10 @@ bool is_forked_child = false;
 
 int SortBesideChildren(tusk::Program& program) {
   for (const int signal : {0, SIGTERM, SIGKILL}) {
+#ifdef TUSK_THREAD_SANITIZER
+    // ThreadSanitizer runs no signal handler in the child of a process that has threads.
+    if (signal == SIGTERM) continue;
+#endif
     const pid_t child = ::fork();
     if (child == 0) {
       is_forked_child = true;
