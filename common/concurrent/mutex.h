@@ -105,7 +105,7 @@ class SCOPED_CAPABILITY WriterLock {
   SharedMutex& mu_;
 };
 
-// Take it only in const methods: the compiler then refuses changes that clang's analysis misses.
+// In a const method the compiler also refuses the changes that clang's analysis misses.
 class SCOPED_CAPABILITY ReaderLock {
  public:
   explicit ReaderLock(SharedMutex& mu) ACQUIRE_SHARED(mu) : mu_(mu) { mu_.ReaderLock(); }
