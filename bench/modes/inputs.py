@@ -3,14 +3,10 @@ from harness.measure import Failed, run
 
 
 def text(bench, cluster, size):
-    """One file of words: local path; /text in the DFS, with the default of three replicas.
-
-    With one replica, both blocks of 256 MB lie on the same one of three workers every third time. The second
-    task then waits for that worker, and the job takes twice as long as on the next cluster.
-    """
+    """One file of words: local path; /text in the DFS."""
     local = bench.new_folder("text") / "text"
     run([bench.references / "bench_make_text", size, local])
-    cluster.dfs("-D", "dfs.replication=3", "-put", local, "/text")
+    cluster.dfs("-put", local, "/text")
     return local
 
 
