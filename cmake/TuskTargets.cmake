@@ -99,10 +99,9 @@ function(tusk_test name)
                                                COST ${ARG_TIMEOUT} ENVIRONMENT "TUSK_SLOWDOWN=${TUSK_SLOWDOWN}")
 endfunction()
 
-# tusk_proto(name [HOT] PROTOS a.proto b.proto DEPS other_proto): messages only, lite runtime.
-# Generated code counts as cold (TuskUnity.cmake), unless it is HOT: each call of the NameNode passes it.
+# tusk_proto(name PROTOS a.proto b.proto DEPS other_proto): messages only, lite runtime.
 function(tusk_proto name)
-  cmake_parse_arguments(ARG "HOT" "" "PROTOS;DEPS" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "PROTOS;DEPS" ${ARGN})
   set(generated)
   foreach(proto ${ARG_PROTOS})
     file(RELATIVE_PATH relative ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${proto})
@@ -122,7 +121,5 @@ function(tusk_proto name)
   target_compile_options(${name} PRIVATE -w)
   target_link_libraries(${name} PUBLIC protobuf::libprotobuf-lite ${ARG_DEPS})
   tusk_precompiled(${name} standard)
-  if(NOT ARG_HOT)
-    tusk_cold(${name})
-  endif()
+  tusk_cold(${name})
 endfunction()

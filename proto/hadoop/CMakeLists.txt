@@ -1,10 +1,10 @@
 # The messages of Hadoop's own protocols, by Hadoop's names and field numbers. Small files: a message
 # costs 0.2 s of compile time.
-tusk_proto(proto_hadoop_common HOT PROTOS rpc_header.proto ipc_connection_context.proto protocol_info.proto
+tusk_proto(proto_hadoop_common PROTOS rpc_header.proto ipc_connection_context.proto protocol_info.proto
            security.proto refresh.proto ha_service.proto)
-tusk_proto(proto_hadoop_hdfs HOT PROTOS hdfs_policy.proto acl.proto xattr.proto hdfs.proto hdfs_storage.proto
+tusk_proto(proto_hadoop_hdfs PROTOS hdfs_policy.proto acl.proto xattr.proto hdfs.proto hdfs_storage.proto
            hdfs_snapshot.proto DEPS proto_hadoop_common)
-tusk_proto(proto_hadoop_client_namenode HOT PROTOS client_namenode_namespace.proto
+tusk_proto(proto_hadoop_client_namenode PROTOS client_namenode_namespace.proto
            client_namenode_blocks.proto client_namenode_admin.proto DEPS proto_hadoop_hdfs)
 tusk_proto(proto_hadoop_client_datanode PROTOS client_datanode.proto reconfiguration.proto
            DEPS proto_hadoop_hdfs)
