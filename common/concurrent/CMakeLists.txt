@@ -1,5 +1,2 @@
 tusk_library(common_concurrent SRCS start_thread.cc stream_pool.cc thread_pool.cc timer.cc DEPS common_base)
 tusk_test(common_concurrent_test SRCS concurrent_test.cc stream_pool_test.cc DEPS common_concurrent common_testing LABELS unit)
-if(TUSK_TESTS AND TUSK_SANITIZE)
-  target_compile_definitions(common_concurrent_test PRIVATE TUSK_SANITIZED=1)
-endif()

@@ -8,9 +8,6 @@ tusk_library(
 tusk_test(common_rpc_test SRCS frame_test.cc exceptions_test.cc loopback_test.cc proxy_users_test.cc
                                server_wire_test.cc
           DEPS common_rpc common_testing LABELS unit)
-if(TUSK_TESTS AND TUSK_SANITIZE)
-  target_compile_definitions(common_rpc_test PRIVATE TUSK_SANITIZED=1)
-endif()
 
 # HDFS's calls and messages as plain structs; who speaks no HDFS does not link it.
 tusk_library(common_rpc_hdfs SRCS convert_hdfs.cc client_protocol_stub.cc ha_service_stub.cc
