@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/base/utf8.h"
 #include "namenode/namesystem/lease_manager.h"
 
 namespace tusk::namenode {
@@ -21,7 +22,7 @@ size_t CharacterBytes(std::string_view text) {
   const size_t size = first < 0xE0 ? 2 : first < 0xF0 ? 3 : 4;
   if (text.size() < size) return 0;
   for (size_t i = 1; i < size; ++i) {
-    if ((at(i) & 0xC0) != 0x80) return 0;
+    if (!IsUtf8Continuation(text[i])) return 0;
   }
   const unsigned char second = at(1);
   const bool overlong = (first == 0xE0 && second < 0xA0) || (first == 0xF0 && second < 0x90);
@@ -58,7 +59,7 @@ size_t Utf16Length(std::string_view text) {
   size_t length = 0;
   for (const char c : text) {
     const auto byte = static_cast<unsigned char>(c);
-    if ((byte & 0xC0) != 0x80) length += byte >= 0xF0 ? 2 : 1;
+    if (!IsUtf8Continuation(static_cast<char>(byte))) length += byte >= 0xF0 ? 2 : 1;
   }
   return length;
 }

@@ -5,6 +5,8 @@
 #include <cstdio>
 #include <ctime>
 
+#include "common/base/utf8.h"
+
 namespace tusk::cli {
 namespace {
 
@@ -20,7 +22,7 @@ size_t ValidCharacter(std::string_view text) {
   const size_t size = lead < 0x80 ? 1 : lead < 0xC2 ? 0 : lead < 0xE0 ? 2 : lead < 0xF0 ? 3 : 4;
   if (size == 0 || size > text.size() || lead > 0xF4) return 0;
   for (size_t i = 1; i < size; ++i) {
-    if ((static_cast<unsigned char>(text[i]) & 0xC0) != 0x80) return 0;
+    if (!IsUtf8Continuation(text[i])) return 0;
   }
   return size;
 }

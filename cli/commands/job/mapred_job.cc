@@ -4,6 +4,7 @@
 
 #include "cli/commands/job/job_command.h"
 #include "cli/commands/job/submit.h"
+#include "common/base/utf8.h"
 #include "mapreduce/client/job_client.h"
 
 namespace tusk::cli {
@@ -51,7 +52,7 @@ const char* JobState(const yarnlite::ApplicationReport& report) {
 
 // Returns the first `count` characters of UTF-8 text.
 std::string FirstCharacters(const std::string& text, int count) {
-  const auto ends_it = [&](unsigned char byte) { return (byte & 0xC0) != 0x80 && count-- == 0; };
+  const auto ends_it = [&](char byte) { return !IsUtf8Continuation(byte) && count-- == 0; };
   return {text.begin(), std::find_if(text.begin(), text.end(), ends_it)};
 }
 
