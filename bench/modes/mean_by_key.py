@@ -1,7 +1,8 @@
 """How long does a mean by key over 256 MB take, whose combiner the engine cannot know beforehand, against
 the same job with a mapper that adds up in a hash table of its own?
 
-Both are jobs on the same cluster and give the same output.
+Both are jobs on the same cluster and give the same output. It keeps three replicas, for the reason that
+word_count.py gives.
 """
 from harness.bench import Bench
 from harness.cluster import Cluster
@@ -15,7 +16,7 @@ QUICK = {"BYTES": 1 << 20}
 
 def measure(bench: Bench) -> list[Row]:
     rows = []
-    with Cluster(bench, settings={"dfs.replication": 1}) as cluster:
+    with Cluster(bench) as cluster:
         inputs.text(bench, cluster, BYTES)
         for mode in ("memory", "disk"):
             plain, tuned = bench.pairs(lambda: run(cluster, "bench_mean_by_key", mode, "/plain"),

@@ -2,8 +2,11 @@
 against one process with two threads and a hash table that is tuned by hand?
 
 Each time is that of the whole command. The jobs of Tusk and Hadoop read from their file systems, verify
-checksums, shuffle, and write their output with one replica. Spark and the reference read a local file. The
-modes are compared with each other too: a word count has nothing that a disk would be needed for.
+checksums, shuffle, and write their output. Spark and the reference read a local file. The modes are compared
+with each other too: a word count has nothing that a disk would be needed for.
+
+Both clusters keep the default of three replicas. With one, the input's two blocks lie on the same worker in one
+cluster of three, and the job then takes almost twice as long, because its two maps run one after the other.
 """
 from harness.bench import Bench, Reference, stock
 from harness.cluster import Cluster
@@ -15,15 +18,14 @@ from stock.spark import Spark
 
 BYTES = 256 << 20
 QUICK = {"BYTES": 1 << 20}
-ONE_REPLICA = {"dfs.replication": 1}
 
 
 def measure(bench: Bench) -> list[Row]:
     spark = Spark(bench)
     counts = bench.new_folder("counts") / "counts"
-    with Cluster(bench, settings=ONE_REPLICA) as cluster:
+    with Cluster(bench) as cluster:
         local = inputs.text(bench, cluster, BYTES)
-        with Hadoop(bench, settings=ONE_REPLICA, files={"/text": local}) as hadoop:
+        with Hadoop(bench, files={"/text": local}) as hadoop:
             disk, memory, alone, on_hadoop, on_spark = bench.turns(
                 lambda: count_words(cluster, "disk"), lambda: count_words(cluster, "memory"),
                 Reference(lambda: bench.measured(bench.references / "bench_word_count_reference", 2, counts, local)),
