@@ -56,6 +56,13 @@ Status Damaged(const std::string& path, TxId last) {
                        ", and later segments exist; restore it from a copy of the directory");
 }
 
+// The segment `path` holds the edit `first`, with which the segment `next_path` begins.
+Status Overlap(const std::string& path, TxId first, const std::string& next_path) {
+  return DataLossError("the edit log forks at edit " + std::to_string(first.value()) + ": " + path +
+                       " goes on where " + next_path +
+                       " begins; restore all segments from one copy of the directory");
+}
+
 Status CheckFollows(const std::string& path, const Frame& frame, TxId next) {
   const TxId txid(static_cast<int64_t>(frame.number));
   if (txid == next) return Status::Ok();
@@ -136,17 +143,26 @@ StatusOr<TxId> LocalJournal::RecoverEnd(TxId known) {
     return end.last;
   }
   // Not even its first edit is whole: the crash came before the first sync. The segment goes, but
-  // not while it is the only sign that edits before it are missing.
-  if (end.last > known) {
-    if (segments.size() == 1) return Hole(known, newest.first, newest.path);
-    const Segment& before = segments[segments.size() - 2];
-    ASSIGN_OR_RETURN(const SegmentEnd end_before, FindEnd(before));
-    if (end_before.torn_bytes > 0) return Damaged(before.path, end_before.last);
-    if (end_before.last < end.last) return Hole(end_before.last, newest.first, newest.path);
-  }
+  // not while it is the only sign that the log before it is wrong.
+  RETURN_IF_ERROR(CheckBeforeEmptySegment(segments, known));
   RETURN_IF_ERROR(env_->Remove(newest.path));
   RETURN_IF_ERROR(env_->SyncDir(options_.dir));
   return end.last;
+}
+
+Status LocalJournal::CheckBeforeEmptySegment(const std::vector<Segment>& segments, TxId known) {
+  const Segment& empty = segments.back();
+  const bool in_image = Before(empty.first) <= known;  // Then nothing before it has to be there.
+  if (segments.size() == 1) return in_image ? Status::Ok() : Hole(known, empty.first, empty.path);
+  const Segment& before = segments[segments.size() - 2];
+  const StatusOr<SegmentEnd> end = FindEnd(before);
+  // This start would leave out the edits from empty.first on, and the next would apply them.
+  if (end.ok() && end->last >= empty.first) return Overlap(before.path, empty.first, empty.path);
+  if (in_image) return Status::Ok();
+  RETURN_IF_ERROR(end.status());
+  if (end->torn_bytes > 0) return Damaged(before.path, end->last);
+  if (After(end->last) < empty.first) return Hole(end->last, empty.first, empty.path);
+  return Status::Ok();
 }
 
 StatusOr<LocalJournal::SegmentEnd> LocalJournal::FindEnd(const Segment& segment) {
@@ -197,7 +213,11 @@ StatusOr<LoggedEdits> LocalJournal::ReadSome(TxId after) {
       RETURN_IF_ERROR(OpenNextSegment(cursor.get()));
       continue;
     }
-    RETURN_IF_ERROR(CheckFollows(cursor->segments.front().path, frame, cursor->next));
+    const std::vector<Segment>& segments = cursor->segments;
+    RETURN_IF_ERROR(CheckFollows(segments[0].path, frame, cursor->next));
+    if (segments.size() > 1 && cursor->next >= segments[1].first) {
+      return Overlap(segments[0].path, cursor->next, segments[1].path);
+    }
     const TxId txid = std::exchange(cursor->next, After(cursor->next));
     if (txid <= cursor->read) continue;
     edits.Add(frame.payload);

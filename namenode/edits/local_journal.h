@@ -77,6 +77,8 @@ class LocalJournal final : public Journal {
 
   StatusOr<std::vector<Segment>> ListSegments();
   StatusOr<TxId> RecoverEnd(TxId known);
+  // The last of `segments` holds no edit. Fails unless the log ends where that segment begins.
+  Status CheckBeforeEmptySegment(const std::vector<Segment>& segments, TxId known);
   StatusOr<SegmentEnd> FindEnd(const Segment& segment);
   Status CutBehind(const Segment& segment, int64_t size);
   StatusOr<LoggedEdits> ReadSome(TxId after) REQUIRES(mu_);

@@ -188,6 +188,21 @@ TEST_F(LocalJournalTest, AnEmptyLastSegmentStaysWhileTheLogBeforeItIsNotWhole) {
   EXPECT_FALSE(env_.Exists(Segment(4)));
 }
 
+TEST_F(LocalJournalTest, ASegmentThatGoesOnWhereTheNextBeginsStopsTheStart) {
+  ASSERT_OK(Append(Open().get(), 1, 5));
+  ASSERT_OK(env_.WriteFileAtomically(Segment(4), ""));
+  for (const int64_t in_image : {0, 3}) {
+    EXPECT_THAT(Replay(in_image).status().message(), testing::HasSubstr("forks at edit 4"));
+  }
+  ASSERT_OK(env_.Remove(Segment(4)));  // The refusals have left it there.
+  ASSERT_OK_AND_ASSIGN(const auto found, Replay());
+  EXPECT_THAT(found, ElementsAre(1, 2, 3, 4, 5));
+
+  ASSERT_OK(Append(Open().get(), 4, 4));  // Now the later segment holds an edit.
+  EXPECT_THAT(Replay().status(), HasCode(Code::kDataLoss));
+  EXPECT_THAT(Replay().status().message(), testing::HasSubstr("forks at edit 4"));
+}
+
 TEST_F(LocalJournalTest, PurgeRemovesOnlySegmentsThatHoldNothingNewer) {
   auto journal = Open(/*segment_bytes=*/1);
   for (int64_t txid = 1; txid <= 5; ++txid) ASSERT_OK(Append(journal.get(), txid, txid));

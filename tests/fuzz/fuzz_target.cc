@@ -5,6 +5,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
@@ -107,6 +108,8 @@ extern "C" int LLVMFuzzerInitialize(int*, char***) {
   setenv("TUSK_TEST_SEED", "1", 0);
   spdlog::set_level(spdlog::level::off);
   google::protobuf::SetLogHandler(nullptr);
+  // A failed EXPECT raises SIGTRAP. libFuzzer saves the input on an abort, but not on that signal.
+  std::signal(SIGTRAP, [](int) { std::abort(); });
   if (const char* folder = std::getenv("TUSK_FUZZ_SEEDS"); folder != nullptr) {
     tusk::fuzz::WriteSeeds(folder);
     std::exit(0);
