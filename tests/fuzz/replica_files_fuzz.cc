@@ -123,6 +123,7 @@ class World : public StoreTest {
   }
 
   void Append(const ExtendedBlock& block) {
+    if (block.block.generation_stamp.value() == INT64_MAX) return;  // There is no newer stamp.
     const auto session = Session();
     auto writer = store_->Append(block, GenerationStamp(block.block.generation_stamp.value() + 1),
                                  block.block.num_bytes, session);
