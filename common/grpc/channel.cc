@@ -1,13 +1,47 @@
 #include "common/grpc/channel.h"
 
+#include <list>
 #include <optional>
 #include <utility>
+#include <vector>
 
+#include "common/concurrent/mutex.h"
 #include "common/concurrent/notification.h"
 #include "common/fault/partition.h"
 #include "common/grpc/message.h"
 
 namespace tusk {
+
+// The streams about which gRPC's threads may still post something to the executor.
+struct GrpcChannel::OpenStreams : std::enable_shared_from_this<OpenStreams> {
+  // The stream stays in the list as long as the result lives.
+  std::shared_ptr<const void> Add(const GrpcStreamPtr& stream) EXCLUDES(mu) {
+    MutexLock adding(mu);
+    const auto entry = streams.emplace(streams.end(), stream);
+    return {this, [open = shared_from_this(), entry](const void*) {
+              MutexLock removing(open->mu);
+              open->streams.erase(entry);
+              if (open->streams.empty()) open->none.NotifyAll();
+            }};
+  }
+
+  void CancelAndWait() EXCLUDES(mu) {
+    std::vector<std::weak_ptr<GrpcStream>> left;
+    {
+      MutexLock lock(mu);
+      left.assign(streams.begin(), streams.end());
+    }
+    for (const std::weak_ptr<GrpcStream>& each : left) {
+      if (const GrpcStreamPtr stream = each.lock()) stream->Cancel();
+    }
+    MutexLock lock(mu);
+    while (!streams.empty()) none.Wait(mu);
+  }
+
+  Mutex mu;
+  CondVar none;
+  std::list<std::weak_ptr<GrpcStream>> streams GUARDED_BY(mu);
+};
 
 GrpcChannel::GrpcChannel(Options options, ClusterSecret secret, const Clock* clock,
                          Executor* executor)
@@ -15,9 +49,12 @@ GrpcChannel::GrpcChannel(Options options, ClusterSecret secret, const Clock* clo
       secret_(std::move(secret)),
       clock_(clock),
       executor_(executor),
-      wire_(DialWire(options_.target.c_str(), options_.local_address.c_str())) {}
+      wire_(DialWire(options_.target.c_str(), options_.local_address.c_str())),
+      open_(std::make_shared<OpenStreams>()) {}
 
-GrpcChannel::~GrpcChannel() = default;
+GrpcChannel::~GrpcChannel() {
+  open_->CancelAndWait();
+}
 
 GrpcStreamPtr GrpcChannel::Open(const std::string& method, StreamHandler handler, Duration limit) {
   auto stream = std::make_shared<GrpcStream>(
@@ -27,7 +64,7 @@ GrpcStreamPtr GrpcChannel::Open(const std::string& method, StreamHandler handler
   std::unique_ptr<Wire> wire(
       wire_->NewCall(method.c_str(), signature.c_str(), static_cast<long>(ToMillis(limit))));
   if (IsCutOff()) stream->Cancel();
-  stream->Begin(std::move(wire));
+  stream->Begin(std::move(wire), open_->Add(stream));
   return stream;
 }
 

@@ -7,7 +7,9 @@
 // Threads: thread-safe. Callbacks run on the executor.
 // Life:    the connection is made when first needed and again when it breaks; a stream or call that
 //          finds no connection ends with kUnavailable, and its owner opens another (back-off of
-//          its own: 100 ms to 1 s fits the connection's). Streams may outlive the channel.
+//          its own: 100 ms to 1 s fits the connection's). The destructor cancels the streams and
+//          calls that are open and waits for gRPC's threads to let go of them, so the executor may
+//          end next. It does not wait for their `closed`, which is posted by then.
 // Fails:   kUnauthenticated when the cluster secrets differ, kDeadlineExceeded after the time
 // limit.
 #pragma once
@@ -50,6 +52,8 @@ class GrpcChannel {
   const std::string& target() const { return options_.target; }
 
  private:
+  struct OpenStreams;
+
   GrpcStreamPtr Open(const std::string& method, StreamHandler handler, Duration limit);
 
   const Options options_;
@@ -57,6 +61,7 @@ class GrpcChannel {
   const Clock* const clock_;
   Executor* const executor_;
   const std::unique_ptr<WireChannel> wire_;
+  const std::shared_ptr<OpenStreams> open_;  // outlives the channel by the last unlock
 };
 
 }  // namespace tusk

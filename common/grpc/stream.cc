@@ -19,10 +19,11 @@ GrpcStream::GrpcStream(Options options, StreamHandler handler, Executor* executo
 
 GrpcStream::~GrpcStream() = default;
 
-void GrpcStream::Begin(std::unique_ptr<Wire> wire) {
+void GrpcStream::Begin(std::unique_ptr<Wire> wire, std::shared_ptr<const void> wire_guard) {
   {
     MutexLock lock(mu_);
     wire_ = std::move(wire);
+    wire_guard_ = std::move(wire_guard);
     self_ = shared_from_this();
     ++calls_into_wire_;
   }
@@ -87,7 +88,7 @@ void GrpcStream::Cancel() {
   {
     MutexLock lock(mu_);
     if (finished_ || done_) return;
-    dead_ = true;
+    dead_ = cancelled_ = true;
     if (!begun_) return;
     ++calls_into_wire_;
   }
@@ -143,8 +144,8 @@ void GrpcStream::OnReadDone(bool ok) {
       if (read_more) ++calls_into_wire_;
     } else {
       read_done_ = true;
-      action = NextLocked();
     }
+    if (!read_more) action = NextLocked();
   }
   if (read_more) {
     wire_->StartRead();
@@ -180,11 +181,13 @@ void GrpcStream::OnCancel() {
 }
 
 void GrpcStream::OnDone(const WireStatus& status) {
+  std::shared_ptr<const void> wire_guard;
   GrpcStreamPtr self;
   bool post = false;
   {
     MutexLock lock(mu_);
     self = std::move(self_);
+    wire_guard = std::move(wire_guard_);
     finished_ = done_ = true;
     if (options_.side == Side::kClient) {
       end_status_ = FromWire(status);
@@ -208,7 +211,8 @@ bool GrpcStream::ReadFullLocked() const {
 }
 
 bool GrpcStream::OverLocked() const {
-  if (options_.side == Side::kClient) return read_done_;
+  // While reading is paused, no read is under way that could fail and tell of a cancel.
+  if (options_.side == Side::kClient) return read_done_ || (cancelled_ && paused_);
   if (dead_) return true;
   if (closing_) return true;
   return read_done_ && !options_.keep_until_closed && !draining_;

@@ -6,8 +6,8 @@
 //
 // Owns:    the queues of both directions; its wire, which it frees on the executor.
 // Threads: thread-safe. Handlers run on the executor, never on gRPC's threads, never under a lock;
-//          they may call the stream. The executor must outlive every stream: end the streams, stop
-//          the GrpcServer and free the channels first.
+//          they may call the stream. The executor must outlive the GrpcServer or GrpcChannel, whose
+//          end waits until gRPC has nothing more to post.
 // Bounds:  messages and bytes in each direction. Send answers kFull; a slow handler stops reading,
 //          and so the sender.
 // Fails:   a broken connection ends the stream; whoever wants another opens another.
@@ -65,8 +65,10 @@ class GrpcStream final : public std::enable_shared_from_this<GrpcStream>, privat
   GrpcStream(Options options, StreamHandler handler, Executor* executor);
   ~GrpcStream();
 
-  // Once. Send, Close and Cancel may come before it.
-  void Begin(std::unique_ptr<Wire> wire) EXCLUDES(mu_);
+  // Once. Send, Close and Cancel may come before it. `wire_guard` is held until the wire's threads
+  // have used the executor for the last time.
+  void Begin(std::unique_ptr<Wire> wire, std::shared_ptr<const void> wire_guard = nullptr)
+      EXCLUDES(mu_);
 
   // A message larger than the whole byte bound is taken when the queue is empty.
   SendResult Send(std::string message) EXCLUDES(mu_);
@@ -76,7 +78,7 @@ class GrpcStream final : public std::enable_shared_from_this<GrpcStream>, privat
   void Close(const Status& status = {}, Timer* timer = nullptr, Duration limit = Duration(0))
       EXCLUDES(mu_);
 
-  // Ends the call at once; unsent messages are lost.
+  // Ends the call at once; unsent messages are lost. A client's wire ends without the executor's help.
   void Cancel() EXCLUDES(mu_);
 
   size_t queued_messages() const EXCLUDES(mu_);
@@ -112,7 +114,8 @@ class GrpcStream final : public std::enable_shared_from_this<GrpcStream>, privat
   mutable Mutex mu_;
   StreamHandler handler_;  // touched by the draining thread only
   std::unique_ptr<Wire> wire_;
-  GrpcStreamPtr self_ GUARDED_BY(mu_);  // from Begin to OnDone
+  GrpcStreamPtr self_ GUARDED_BY(mu_);                      // from Begin to OnDone
+  std::shared_ptr<const void> wire_guard_ GUARDED_BY(mu_);  // likewise
   std::deque<std::string> out_ GUARDED_BY(mu_);
   std::deque<std::string> in_ GUARDED_BY(mu_);
   size_t out_bytes_ GUARDED_BY(mu_) = 0;
@@ -126,7 +129,8 @@ class GrpcStream final : public std::enable_shared_from_this<GrpcStream>, privat
   bool writing_ GUARDED_BY(mu_) = false;  // one outstanding write
   bool closing_ GUARDED_BY(mu_) = false;
   bool writes_ended_ GUARDED_BY(mu_) = false;
-  bool dead_ GUARDED_BY(mu_) = false;  // cancelled or broken: nothing more is written
+  bool dead_ GUARDED_BY(mu_) = false;       // cancelled or broken: nothing more is written
+  bool cancelled_ GUARDED_BY(mu_) = false;  // by us: what is still unread is not wanted
   bool read_done_ GUARDED_BY(mu_) = false;
   bool finished_ GUARDED_BY(mu_) = false;  // Finish was called: the wire is left alone
   bool done_ GUARDED_BY(mu_) = false;

@@ -116,6 +116,21 @@ TEST_F(GrpcStreamTest, AnswersFullAtItsBoundsOfMessagesAndOfBytes) {
   EXPECT_EQ(stream->queued_bytes(), 8u);
 }
 
+TEST_F(GrpcStreamTest, ACancelledClientEndsThoughItsHandlerHasTakenNothing) {
+  const GrpcStreamPtr stream = Open(GrpcStream::Side::kClient, {.max_messages = 1});
+  Arrive("fills the queue");
+  EXPECT_FALSE(wire_.finished);
+  stream->Cancel();
+  EXPECT_TRUE(wire_.finished);
+}
+
+TEST_F(GrpcStreamTest, AMessageThatFillsTheQueueAfterACancelEndsTheClient) {
+  Open(GrpcStream::Side::kClient, {.max_messages = 1})->Cancel();
+  EXPECT_FALSE(wire_.finished);
+  Arrive("fills the queue");
+  EXPECT_TRUE(wire_.finished);
+}
+
 TEST_F(GrpcStreamTest, ASlowHandlerStopsReadingUntilHalfIsTaken) {
   const GrpcStreamPtr stream = Open(GrpcStream::Side::kServer, {.max_messages = 2});
   Arrive("1");
