@@ -10,7 +10,9 @@
 #include "common/grpc/channel.h"
 #include "common/grpc/message.h"
 #include "common/grpc/server.h"
+#include "common/net/testing/reserved_port.h"
 #include "common/testing/eventually.h"
+#include "common/testing/manual_executor.h"
 #include "common/testing/status_matchers.h"
 
 namespace tusk {
@@ -50,8 +52,9 @@ class GrpcTest : public ::testing::Test {
       }
       reply("got " + request);
     });
-    ASSERT_OK_AND_ASSIGN(server_, GrpcServer::Start({.host = "127.0.0.1"}, std::move(services),
-                                                    Secret(), Clock::Real(), &pool_));
+    ASSERT_OK_AND_ASSIGN(server_,
+                         GrpcServer::Start({.host = "127.0.0.1", .port = port_.number()},
+                                           std::move(services), Secret(), Clock::Real(), &pool_));
   }
   void TearDown() override { server_->Stop(Duration(0)); }
 
@@ -62,6 +65,7 @@ class GrpcTest : public ::testing::Test {
                        Secret(secret), Clock::Real(), &pool_);
   }
 
+  const ReservedPort port_;
   ThreadPool pool_{"grpc_test", 2};
   std::vector<GrpcReply> held_;
   std::string last_peer_;
@@ -82,6 +86,28 @@ TEST_F(GrpcTest, ACallThatIsNotAnsweredEndsAtItsLimit) {
   GrpcChannel channel = Dial();
   EXPECT_THAT(channel.CallAndWait(kCall, "never", std::chrono::milliseconds(50)),
               HasCode(Code::kDeadlineExceeded));
+}
+
+// Nothing runs on this executor meanwhile, as when the channel ends on its only thread.
+TEST_F(GrpcTest, WhenAChannelHasEndedAllThatItsCallsHaveToSayIsPosted) {
+  ManualExecutor executor;
+  std::vector<Code> ends;
+  {
+    GrpcChannel channel({.target = "127.0.0.1:" + std::to_string(server_->port()),
+                         .caller = "test",
+                         .limits = {.max_messages = 1}},
+                        Secret(), Clock::Real(), &executor);
+    channel.Call(kCall, "never", Duration(0), [&](const StatusOr<std::string>& answer) {
+      ends.push_back(answer.status().code());
+    });
+    StreamHandler handler;
+    handler.message = [](const GrpcStreamPtr&, const std::string&) {};
+    handler.closed = [&](const GrpcStreamPtr&, const Status& end) { ends.push_back(end.code()); };
+    channel.OpenStream(kStream, std::move(handler))->Send("its echo fills the queue");
+    ASSERT_OK(Dial().CallAndWait(kCall, "question", seconds(10)));
+  }
+  executor.RunAll();
+  EXPECT_THAT(ends, ::testing::ElementsAre(Code::kCancelled, Code::kCancelled));
 }
 
 TEST_F(GrpcTest, AnotherSecretAndAnUnknownMethodAreRefused) {

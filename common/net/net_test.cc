@@ -13,6 +13,7 @@
 #include "common/net/listener_pause.h"
 #include "common/net/own_host.h"
 #include "common/net/socket.h"
+#include "common/net/testing/reserved_port.h"
 #include "common/net/topology.h"
 #include "common/testing/fake_clock.h"
 #include "common/testing/manual_executor.h"
@@ -155,11 +156,8 @@ TEST(SocketTest, FilesAreSentByRange) {
 }
 
 TEST(SocketTest, ARefusedConnectionIsUnavailable) {
-  int port = 0;
-  {
-    ASSERT_OK_AND_ASSIGN(const Listener listener, Listener::Listen({"127.0.0.1", 0}));
-    port = listener.port();
-  }
+  const ReservedPort reserved;
+  const int port = reserved.number();
   EXPECT_THAT(Socket::Connect({"127.0.0.1", port}, {}), HasCode(Code::kUnavailable));
   ScopedFault fault("net.socket.connect", Fault::Error());
   EXPECT_THAT(Socket::Connect({"127.0.0.1", port}, {}), MessageContains("fault injected"));

@@ -10,6 +10,7 @@
 #include "common/http/http_client.h"
 #include "common/io/env.h"
 #include "common/net/own_host.h"
+#include "common/net/testing/reserved_port.h"
 #include "common/rpc/client_protocol_stub.h"
 #include "common/rpc/ha_service_stub.h"
 #include "common/testing/eventually.h"
@@ -25,15 +26,9 @@ namespace {
 
 using std::chrono::seconds;
 
-int FreePort() {
-  auto listeners = ListenOnEach({"127.0.0.1", 0});
-  CHECK(listeners.ok()) << listeners.status().message();
-  return listeners->front().port();
-}
-
 class HaPairTest : public testing::Test {
  protected:
-  HaPairTest() : ports_{FreePort(), FreePort()}, link_ports_{FreePort(), FreePort()} {
+  HaPairTest() {
     const std::string secret = dir_.File("secret");
     std::ofstream(secret) << std::string(32, 's');
     ::chmod(secret.c_str(), 0600);
@@ -47,7 +42,7 @@ class HaPairTest : public testing::Test {
       const std::string suffix = ".ns1.nn" + std::to_string(i + 1);
       conf_.Set("dfs.namenode.rpc-address" + suffix, Address(i).ToString());
       conf_.Set("tusk.namenode.link.address" + suffix,
-                "127.0.0.1:" + std::to_string(link_ports_[i]));
+                "127.0.0.1:" + std::to_string(link_ports_[i].number()));
       conf_.Set("dfs.namenode.name.dir" + suffix, "file://" + NameDir(i));
     }
     EXPECT_OK(StorageDir::Format(Env::Posix(), NameDir(0), "CID-test", "127.0.0.1", 1));
@@ -61,7 +56,7 @@ class HaPairTest : public testing::Test {
     }
   }
 
-  HostPort Address(int i) const { return {"127.0.0.1", ports_[i]}; }
+  HostPort Address(int i) const { return {"127.0.0.1", ports_[i].number()}; }
   std::string NameDir(int i) const { return dir_.File("name" + std::to_string(i)); }
 
   StatusOr<NamenodeOptions> Options(int i) const {
@@ -116,8 +111,8 @@ class HaPairTest : public testing::Test {
   }
 
   TempDir dir_;
-  const std::vector<int> ports_;
-  const std::vector<int> link_ports_;
+  const ReservedPort ports_[2];
+  const ReservedPort link_ports_[2];
   Configuration conf_;
   MemoryLog log_;
   ThreadPool pool_{"journal", 1};

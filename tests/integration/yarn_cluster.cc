@@ -12,7 +12,6 @@
 #include "common/base/check.h"
 #include "common/base/hex.h"
 #include "common/base/random.h"
-#include "common/net/socket.h"
 #include "common/testing/eventually.h"
 #include "common/testing/slowdown.h"
 #include "common/testing/status_matchers.h"
@@ -21,12 +20,6 @@ namespace tusk::yarnlite {
 namespace {
 
 using std::chrono::seconds;
-
-int FreePort(const std::string& host) {
-  const auto listener = Listener::Listen({host, 0});
-  CHECK(listener.ok()) << listener.status();
-  return listener->port();
-}
 
 std::string Property(const std::string& name, const std::string& value) {
   return "<property><name>" + name + "</name><value>" + value + "</value></property>\n";
@@ -53,22 +46,15 @@ void CollectSanitizerReports(const std::string& directory) {
 
 YarnCluster::YarnCluster() {
   CollectSanitizerReports(dir_.File("sanitizer-reports"));
-  client_port_ = FreePort("127.0.0.1");
-  scheduler_port_ = FreePort("127.0.0.1");
-  link_port_ = FreePort("127.0.0.1");
-  web_port_ = FreePort("127.0.0.1");
-  node_port_ = FreePort("127.0.20.1");
-  node_web_port_ = FreePort("127.0.20.1");
-  node_files_port_ = FreePort("127.0.20.1");
   std::filesystem::create_directories(config_dir());
   std::ofstream(dir_.File("secret")) << ToHex(SecureRandomBytes(32));
   ::chmod(dir_.File("secret").c_str(), 0600);
   std::ofstream(config_dir() + "/yarn-site.xml")
       << "<configuration>\n"
-      << Property("yarn.resourcemanager.address", Local(client_port_))
-      << Property("yarn.resourcemanager.scheduler.address", Local(scheduler_port_))
-      << Property("tusk.resourcemanager.link.address", Local(link_port_))
-      << Property("yarn.resourcemanager.webapp.address", Local(web_port_))
+      << Property("yarn.resourcemanager.address", Local(client_port_.number()))
+      << Property("yarn.resourcemanager.scheduler.address", Local(scheduler_port_.number()))
+      << Property("tusk.resourcemanager.link.address", Local(link_port_.number()))
+      << Property("yarn.resourcemanager.webapp.address", Local(web_port_.number()))
       << Property("yarn.nm.liveness-monitor.expiry-interval-ms", "1500")
       << Property("yarn.resourcemanager.nodemanagers.heartbeat-interval-ms", "100")
       << Property("yarn.nodemanager.resource.memory-mb", "1024")
@@ -126,9 +112,9 @@ int YarnCluster::StartNodeManager() {
   const int number = static_cast<int>(nodes_.size());
   const auto at = [&](int port) { return NodeHost(number) + ":" + std::to_string(port); };
   nodes_.push_back(Spawn("tusk-nodemanager", "nm" + std::to_string(number),
-                         {"yarn.nodemanager.address=" + at(node_port_),
-                          "yarn.nodemanager.webapp.address=" + at(node_web_port_),
-                          "tusk.nodemanager.local-files.address=" + at(node_files_port_),
+                         {"yarn.nodemanager.address=" + at(node_port_.number()),
+                          "yarn.nodemanager.webapp.address=" + at(node_web_port_.number()),
+                          "tusk.nodemanager.local-files.address=" + at(node_files_port_.number()),
                           "yarn.nodemanager.local-dirs=" + NodeDir(number) + "/local",
                           "yarn.nodemanager.log-dirs=" + NodeDir(number) + "/logs"}));
   return number;
@@ -176,7 +162,7 @@ ApplicationReport YarnCluster::WaitForState(const ApplicationId& id,
 
 StatusOr<std::unique_ptr<AppMasterClient>> YarnCluster::Master(const Token& amrm_token) {
   AppMasterOptions options;
-  options.scheduler = Local(scheduler_port_);
+  options.scheduler = Local(scheduler_port_.number());
   options.amrm_token = amrm_token;
   return AppMasterClient::Create(options);
 }

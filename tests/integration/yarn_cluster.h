@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "common/config/configuration.h"
+#include "common/net/testing/reserved_port.h"
 #include "common/process/child_process.h"
 #include "common/testing/temp_dir.h"
 #include "yarnlite/client/app_master_client.h"
@@ -42,9 +43,9 @@ class YarnCluster {
   std::string config_dir() const { return dir_.File("conf"); }
   std::string NodeDir(int number) const { return dir_.File("nm" + std::to_string(number)); }
   std::string NodeHost(int number) const { return "127.0.20." + std::to_string(number + 1); }
-  int web_port() const { return web_port_; }
-  int scheduler_port() const { return scheduler_port_; }
-  int node_web_port() const { return node_web_port_; }
+  int web_port() const { return web_port_.number(); }
+  int scheduler_port() const { return scheduler_port_.number(); }
+  int node_web_port() const { return node_web_port_.number(); }
   std::string log(const std::string& daemon) const { return dir_.File(daemon + ".log"); }
 
  private:
@@ -52,13 +53,13 @@ class YarnCluster {
                                       const std::vector<std::string>& overrides);
 
   TempDir dir_;
-  int client_port_ = 0;
-  int scheduler_port_ = 0;
-  int link_port_ = 0;
-  int web_port_ = 0;
-  int node_port_ = 0;
-  int node_web_port_ = 0;
-  int node_files_port_ = 0;
+  const ReservedPort client_port_;
+  const ReservedPort scheduler_port_;
+  const ReservedPort link_port_;
+  const ReservedPort web_port_;
+  const ReservedPort node_port_{"127.0.20.1"};
+  const ReservedPort node_web_port_{"127.0.20.1"};
+  const ReservedPort node_files_port_{"127.0.20.1"};
   std::unique_ptr<ChildProcess> resource_manager_;
   std::vector<std::unique_ptr<ChildProcess>> nodes_;
   std::unique_ptr<YarnClient> client_;

@@ -6,6 +6,7 @@
 #include "common/concurrent/notification.h"
 #include "common/concurrent/thread_pool.h"
 #include "common/grpc/channel.h"
+#include "common/net/testing/reserved_port.h"
 #include "common/testing/eventually.h"
 #include "common/testing/status_matchers.h"
 #include "common/testing/temp_dir.h"
@@ -49,12 +50,11 @@ class Asked {
 
 class JournalPortTest : public testing::Test {
  protected:
-  JournalPortTest() { Open(0); }
-  void Open(int port) {
-    port_ =
-        JournalPort::Start({"127.0.0.1", port}, &host_, Secret(), Clock::Real(), &calls_).value();
+  JournalPortTest() { Open(); }
+  void Open() {
+    port_ = JournalPort::Start(address(), &host_, Secret(), Clock::Real(), &calls_).value();
   }
-  HostPort address() const { return {"127.0.0.1", port_->port()}; }
+  HostPort address() const { return {"127.0.0.1", reserved_.number()}; }
   Socket Dial() const { return Socket::Connect(address(), {}).value(); }
   static bool IsClosed(Socket* socket) {
     return ReceiveLineFrame(socket, Soon()).status().code() == Code::kUnavailable;
@@ -63,6 +63,7 @@ class JournalPortTest : public testing::Test {
   TempDir dir_;
   ThreadPool calls_{"calls", 2};
   JournalHost host_{{.dir = dir_.path()}, Env::Posix(), Clock::Real(), nullptr};
+  const ReservedPort reserved_;
   std::unique_ptr<JournalPort> port_;
 };
 
@@ -72,9 +73,8 @@ TEST_F(JournalPortTest, ALineCarriesAnswersAndErrorsAndComesBackWithItsJournalNo
   EXPECT_OK(UnpackAnswer(answer));
   EXPECT_THAT(Asked(&line, LineTag::kRead, *PackRead("../up", {})).Answer(),
               MessageContains("cannot be called"));
-  const int port = port_->port();
   port_.reset();
-  Open(port);
+  Open();
   EXPECT_TRUE(Eventually(seconds(20),
                          [&] { return Asked(&line, LineTag::kCall, Question()).Answer().ok(); }));
 }
