@@ -44,7 +44,7 @@ wait "$writer" || { cat "$scratch/put.err"; fail "a write did not survive one fu
 tusk dfs -cat /file | cmp - "$scratch/file" || fail "what is read differs from what was written"
 alive "$(pid_of datanode-$full)" || fail "a full volume is no reason to end"
 two_of_each() {
-  tusk fsck /file >"$scratch/fsck" 2>/dev/null && grep -q 'Average block replication:.2.0$' "$scratch/fsck"
+  tusk fsck / >"$scratch/fsck" 2>/dev/null && grep -q 'Average block replication:.2.0$' "$scratch/fsck"
 }
 eventually 30 two_of_each
 
@@ -58,6 +58,9 @@ tusk dfs -cat /file | cmp - "$scratch/file" || fail "full volumes cannot be read
 rm "$cluster"/workers/*/data/filler
 works_again() { tusk dfs -put -f "$scratch/file" /more; }
 eventually 30 works_again
+# The NameNode may have heard of free room on one DataNode only. Its replicas must not be the only ones
+# when its volume fails below.
+eventually 30 two_of_each
 clean() { [ -z "$(find "$cluster"/workers -path '*/BP-*/rbw/*' -o -path '*/BP-*/tmp/*')" ]; }
 eventually 30 clean
 
