@@ -36,12 +36,15 @@ eventually 20 grep -q '=0*5$' "$cluster"/workers/*/data/current/epoch
 expect_equal "$(held_back)" ""
 seq 2000 | tusk dfs -put - /newer
 newer=$(block_of /newer)
+eventually 20 there_are "$newer" 2
 
 put_back_copy
 eventually 20 test "$(printf '%s\n' 5 "$(epoch)" | sort -n | tail -n 1)" != 5
 expect_equal "$(tusk dfs -cat /file | tail -n 1)" 1000
 seq 3000 | tusk dfs -put - /third
 third=$(block_of /third)
+# DataNodes connect anew for the new turn. One that was away during the write gets its replica later.
+eventually 20 there_are "$third" 2
 [ "${third##*_}" -gt "${newer##*_}" ] || fail "$third has a generation stamp that $newer may have"
 bytes=$(seq 2000 | wc -c)
 both_are_held() { [ "$(held_back)" = $((2 * bytes)) ]; }
