@@ -1,0 +1,31 @@
+"""The exceptions of tables. They have Spark's classes, and one line that begins with Spark's name for the condition."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pyspark import errors
+
+from tusk.errors import SparkException, needs_spark
+
+
+def error(kind: str, condition: str, text: str) -> Exception:
+    """`kind` names a class of pyspark.errors. Ours stands for Spark's SparkException, which PySpark has no class for."""
+    message = f"[{condition}] {text}" if condition else text
+    if kind == "SparkException":
+        return SparkException(message)
+    return getattr(errors, kind)(message=message, errorClass=condition or None, messageParameters={})
+
+
+def analysis_error(condition: str, text: str) -> Exception:
+    return error("AnalysisException", condition, text)
+
+
+def refusal(what: str) -> Exception:
+    """Spark can do this, and here the answer would be missing or wrong."""
+    return needs_spark(what)
+
+
+def quoted(*parts: Any) -> str:
+    """Returns a name as Spark's messages have it: `db`.`table`."""
+    return ".".join("`" + str(part).replace("`", "``") + "`" for part in parts)

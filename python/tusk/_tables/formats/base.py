@@ -1,0 +1,74 @@
+"""What every file format can do. A format is pickled into Sail's processes, so it holds only its options."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import Any, BinaryIO, NamedTuple, Protocol
+
+import pyarrow as pa
+from pyspark.sql.types import StructType
+
+
+class Split(NamedTuple):
+    """It holds the records of a file that begin at `start` or later, and before `start + length`."""
+
+    uri: str
+    start: int
+    length: int
+    file_size: int
+    modified_ms: int
+
+
+# Calls a picklable function for each split, in this process or on the workers, and returns the results in order.
+RunOnSplits = Callable[[Callable[[Split], Any], Sequence[Split]], list]
+
+
+class FileWriter(Protocol):
+    def write(self, batch: pa.RecordBatch) -> None: ...
+
+    def close(self) -> None:
+        """Writes what is left, and closes the stream."""
+
+
+class Format:
+    """Batches have the Arrow types of `to_arrow_schema(schema, timezone="UTC")`, and every field is nullable.
+
+    Failures are the exceptions of tusk._tables.errors, and name the file.
+    """
+
+    name: str
+
+    def __init__(self, options: Mapping[str, str], settings: Mapping[str, str]) -> None:
+        """The keys of `options` are in lower case. `settings` has the session's spark.sql.* keys, always with the time zone.
+
+        An option that Spark knows for this format takes effect or is refused. Others are ignored, as in Spark.
+        """
+        self.options, self.settings = dict(options), dict(settings)
+
+    def is_splittable(self, uri: str) -> bool:
+        raise NotImplementedError
+
+    def infer(self, splits: Sequence[Split], run: RunOnSplits) -> StructType:
+        """The splits are in the order of files and offsets, and there is at least one."""
+        raise NotImplementedError
+
+    def check_readable(self, schema: StructType) -> None:
+        """Raises what Spark raises for a program's schema that this format cannot hold."""
+
+    def read(self, split: Split, schema: StructType, wanted: Sequence[int]) -> Iterator[pa.RecordBatch]:
+        """Gives the columns with these positions in `schema`, in the file's order and in bounded memory.
+
+        Without `wanted` the batches have no columns, and still their numbers of rows.
+        """
+        raise NotImplementedError
+
+    def check_writable(self, schema: StructType) -> None:
+        """Raises what Spark raises for columns or options that this format cannot write."""
+
+    def extension(self) -> str:
+        """Returns the end of a written file's name, such as .csv.gz or .snappy.parquet."""
+        raise NotImplementedError
+
+    def writer(self, stream: BinaryIO, schema: StructType) -> FileWriter:
+        """A file to which no batch is written still has its header or schema."""
+        raise NotImplementedError

@@ -1,0 +1,361 @@
+"""Seeded random queries, half as SQL text and half as DataFrame calls. The same file runs on stock Spark and on Tusk.
+
+random_queries.py run FIRST COUNT ANSWERS    runs the queries with the seeds FIRST, FIRST + 1, ...
+random_queries.py compare SPARKS TUSKS       fails if an answer differs, or if 2 % or more were refused
+"""
+
+import collections
+import datetime
+import decimal
+import json
+import math
+import random
+import re
+import sys
+
+SCHEMA = (
+    "id int, i int, l bigint, d double, m decimal(10,2), n decimal(6,3), s string, digits string, day date, "
+    "ts timestamp, b boolean, k string"
+)
+COLUMNS = {
+    "int": ["i", "id"],
+    "long": ["l"],
+    "double": ["d"],
+    "decimal": ["m", "n"],
+    "string": ["s", "k"],
+    "digits": ["digits"],
+    "date": ["day"],
+    "timestamp": ["ts"],
+    "boolean": ["b"],
+}
+WORDS = ["", "a", "Ab", "apple pie", " pad ", "a,b,c", "ÄÖü", "서울", "x%y", "Zebra-12", "it's", "a  b"]
+LITERALS = {
+    "int": [(str(n), f"F.lit({n})") for n in (0, 1, 2, 3, 7, 100)] + [("(-4)", "F.lit(-4)")],
+    "long": [("5000000000", "F.lit(5000000000)")],
+    "double": [("2.5D", "F.lit(2.5)"), ("0.1D", "F.lit(0.1)"), ("1e3", "F.lit(1e3)")],
+    "decimal": [("1.5", "F.lit(D('1.5'))"), ("0.25", "F.lit(D('0.25'))"), ("100.0", "F.lit(D('100.0'))")],
+    "string": [(f"'{word}'", f"F.lit('{word}')") for word in ("a", "", "Ab", "red", "b c")],
+    "digits": [("'12'", "F.lit('12')"), ("'3'", "F.lit('3')")],
+    "date": [("DATE'2020-02-29'", "F.lit(datetime.date(2020, 2, 29))")],
+    "timestamp": [("TIMESTAMP'2021-03-04 05:06:07'", "F.lit(datetime.datetime(2021, 3, 4, 5, 6, 7))")],
+    "boolean": [("true", "F.lit(True)"), ("false", "F.lit(False)")],
+}
+NUMBERS = ["int", "long", "double", "decimal"]
+# Each form is "SQL" or "SQL => Python". {int} stands for an expression of that type, {any} and {number} for one of a
+# type that is drawn once for the form, and {other} for a number of its own. Without Python the call has the same name.
+FORMS = {
+    "int": """
+        ({int} + {int}) => ({0} + {1}); ({int} - {int}) => ({0} - {1}); ({int} * 3) => ({0} * 3)
+        ({int} % 3) => ({0} % 3); (- {int}) => (-{0}); abs({int}); pmod({int}, 5); length({string}); year({date})
+        month({date}); dayofmonth({date}); dayofweek({date}); dayofyear({date}); weekofyear({date}); quarter({date})
+        hour({timestamp}); minute({timestamp}); second({timestamp}); datediff({date}, {date}); instr({string}, 'a')
+        locate('a', {string}); ascii({string}); round({int}, -1); size(split({string}, ','))  => F.size(F.split({0}, ','))
+        CAST({double} AS int) => {0}.cast('int'); CAST({decimal} AS int) => {0}.cast('int'); year({timestamp})
+        CAST({digits} AS int) => {0}.cast('int'); try_cast({string} AS int) => {0}.try_cast('int')
+        CAST({boolean} AS int) => {0}.cast('int'); levenshtein({string}, {string}); ({int} & 6) => {0}.bitwiseAND(6)""",
+    "long": """
+        ({long} + {int}) => ({0} + {1}); ({int} - {long}) => ({0} - {1}); ({long} % 7) => ({0} % 7)
+        floor({double}); ceil({double}); unix_timestamp({timestamp}); ({digits} + {int}) => ({0} + {1})
+        ({int} div 3) => F.call_function('div', {0}, F.lit(3)); CAST({int} AS bigint) => {0}.cast('bigint')
+        CAST({timestamp} AS bigint) => {0}.cast('bigint'); floor({int}); ({digits} * 2) => ({0} * 2)""",
+    "double": """
+        ({double} + {other}) => ({0} + {1}); ({other} * {double}) => ({0} * {1}); ({int} / 4) => ({0} / 4)
+        ({double} - {other}) => ({0} - {1}); ({long} / {int}) => ({0} / {1}); ({double} / 3) => ({0} / 3)
+        try_divide({double}, {other}); sqrt({other}); round({double}, 1); round({double}); bround({double}, 1)
+        log({other}) => F.log({0}); pow({other}, 2); abs({double}); signum({other}); months_between({date}, {date})
+        CAST({other} AS double) => {0}.cast('double'); CAST({digits} AS double) => {0}.cast('double')
+        try_cast({string} AS double) => {0}.try_cast('double'); ({digits} / 2) => ({0} / 2); log10({other})
+        ({double} % 2) => ({0} % 2); ({digits} * {double}) => ({0} * {1}); cos({int})""",
+    "decimal": """
+        ({decimal} + {decimal}) => ({0} + {1}); ({decimal} - {int}) => ({0} - {1}); abs({decimal})
+        ({decimal} * {decimal}) => ({0} * {1}); ({decimal} / {decimal}) => ({0} / {1}); ({decimal} / 3) => ({0} / 3)
+        ({int} / {decimal}) => ({0} / {1}); ({decimal} * {int}) => ({0} * {1}); ({decimal} % 3) => ({0} % 3)
+        round({decimal}, 1); round({decimal}); floor({decimal}); ceil({decimal}); floor({decimal}, 1)
+        (- {decimal}) => (-{0}); ({long} + {decimal}) => ({0} + {1}); try_divide({decimal}, {decimal})
+        CAST({other} AS decimal(18,1)) => {0}.cast('decimal(18,1)')
+        CAST({digits} AS decimal(8,2)) => {0}.cast('decimal(8,2)')""",
+    "string": """
+        upper({string}); lower({string}); trim({string}); ltrim({string}); rtrim({string}); initcap({string})
+        reverse({string}); concat({string}, {string}); concat_ws('-', {string}, {any}); substring({string}, 2, 3)
+        substring({string}, -2, 5); lpad({string}, 5, '*'); rpad({string}, 3, 'xy'); repeat({string}, 2)
+        translate({string}, 'ab', 'x'); regexp_replace({string}, '([aeiou])', '<$1>'); substring_index({string}, ',', 2)
+        regexp_extract({string}, '([a-z]+)', 1); CAST({any} AS string) => {0}.cast('string'); md5({string})
+        ({string} || {any}) => F.concat({0}, {1}); date_format({date}, 'yyyy/MM/dd EEE'); format_number({other}, 2)
+        date_format({timestamp}, 'MMM d, h:mm a'); split({string}, ' ')[0] => F.split({0}, ' ')[0]
+        replace({string}, 'a', 'o') => F.replace({0}, F.lit('a'), F.lit('o')); from_unixtime({int})
+        left({string}, 2) => F.left({0}, F.lit(2)); format_string('%s:%d', {string}, {int})""",
+    "digits": "CAST({int} AS string) => {0}.cast('string')",
+    "date": """
+        date_add({date}, {int}); date_sub({date}, 40); add_months({date}, 1); last_day({date}); trunc({date}, 'month')
+        to_date({timestamp}); CAST({timestamp} AS date) => {0}.cast('date'); next_day({date}, 'Mon')
+        ({date} + 1) => ({0} + 1); to_date(CAST({date} AS string)) => F.to_date({0}.cast('string'))
+        try_cast({string} AS date) => {0}.try_cast('date')
+        to_date(date_format({date}, 'd.M.yyyy'), 'd.M.yyyy') => F.to_date(F.date_format({0}, 'd.M.yyyy'), 'd.M.yyyy')""",
+    "timestamp": """
+        date_trunc('hour', {timestamp}); date_trunc('week', {date}); CAST({date} AS timestamp) => {0}.cast('timestamp')
+        ({timestamp} + INTERVAL 36 HOURS) => ({0} + F.expr('INTERVAL 36 HOURS')); timestamp_seconds({int})
+        to_timestamp(CAST({timestamp} AS string)) => F.to_timestamp({0}.cast('string'))""",
+    "boolean": """
+        ({any} = {any}) => ({0} == {1}); ({any} < {any}) => ({0} < {1}); ({any} <> {any}) => ({0} != {1})
+        ({other} >= {other}) => ({0} >= {1}); ({any} <=> {any}) => {0}.eqNullSafe({1}); (NOT {boolean}) => (~{0})
+        ({boolean} AND {boolean}) => ({0} & {1}); ({boolean} OR {boolean}) => ({0} | {1})
+        ({any} IS NULL) => {0}.isNull(); ({any} IS NOT NULL) => {0}.isNotNull(); ({digits} > {other}) => ({0} > {1})
+        ({any} BETWEEN {any} AND {any}) => {0}.between({1}, {2}); ({any} IN ({any}, {any})) => {0}.isin({1}, {2})
+        ({int} NOT IN (1, 2, NULL)) => (~{0}.isin(1, 2, None)); ({string} LIKE '%a_') => {0}.like('%a_')
+        ({string} RLIKE '^[a-z]+$') => {0}.rlike('^[a-z]+$'); contains({string}, 'a') => {0}.contains('a')
+        startswith({string}, 'a') => {0}.startswith('a'); ({date} > '2020-06-01') => ({0} > '2020-06-01')
+        ({date} < {timestamp}) => ({0} < {1}); CAST({int} AS boolean) => {0}.cast('boolean'); isnan({double})""",
+}
+GENERIC = """
+    coalesce({same}, {same}); greatest({same}, {same}); least({same}, {same}); nullif({same}, {same})
+    CASE WHEN {boolean} THEN {same} ELSE {same} END => F.when({0}, {1}).otherwise({2})
+    CASE WHEN {boolean} THEN {same} END => F.when({0}, {1})"""
+AGGREGATES = """
+    count(*) => F.count('*'); count({any}); count(DISTINCT {any}) => F.count_distinct({0}); sum({other}); avg({other})
+    min({any}); max({any}); stddev({other}); var_pop({other}); sum(DISTINCT {int}) => F.sum_distinct({0})
+    avg({digits}); sum({digits}); count_if({boolean}); bool_or({boolean}); median({int}); max_by({any}, {key})
+    sort_array(collect_list({any})) => F.sort_array(F.collect_list({0})); round(avg({other}), 2) => F.round(F.avg({0}), 2)
+    sort_array(collect_set({string})) => F.sort_array(F.collect_set({0}))
+    (sum({other}) / count(*)) => (F.sum({0}) / F.count('*'))"""
+RANKINGS = """
+    row_number(); rank(); dense_rank(); percent_rank(); cume_dist(); ntile(3); lag({any}); lead({any}, 2)"""
+RUNNING = "sum({other}); avg({other}); min({any}); max({any}); count({any}); first({any}); last({any})"
+FRAMES = [
+    ("", ""),
+    (" ROWS BETWEEN 1 PRECEDING AND 1 FOLLOWING", ".rowsBetween(-1, 1)"),
+    (" ROWS BETWEEN CURRENT ROW AND UNBOUNDED FOLLOWING", ".rowsBetween(0, Window.unboundedFollowing)"),
+]
+
+
+def rows(count, seed):
+    draw = random.Random(seed)
+
+    def sometimes(value):
+        return None if draw.random() < 0.15 else value
+
+    def row(number):
+        day = datetime.date(2019, 12, 1) + datetime.timedelta(draw.choice([0, 30, 61, 90, draw.randrange(900)]))
+        moment = datetime.datetime(2020, 1, 1) + datetime.timedelta(seconds=draw.randrange(10**8))
+        values = [
+            draw.randint(-9, 20),
+            draw.choice([3, -70, 12345678901, draw.randrange(1000)]),
+            draw.choice([0.0, 2.5, -0.5, 1e-5, 12345678.9, round(draw.uniform(-50, 50), 2)]),
+            decimal.Decimal(draw.choice([250, -5, draw.randint(-99999, 999999)])).scaleb(-2),
+            decimal.Decimal(draw.choice([1500, draw.randint(1, 99999)])).scaleb(-3),
+            draw.choice(WORDS),
+            draw.choice(["1", "007", "-12", "250", " 5"]),
+            day,
+            moment.replace(microsecond=draw.choice([0, 0, 120000])),
+            draw.random() < 0.5,
+            draw.choice(["red", "green", "blue"]),
+        ]
+        return (number, *map(sometimes, values))
+
+    return [row(number) for number in range(1, count + 1)]
+
+
+class Query:
+    """Every method returns a pair: SQL text and Python text."""
+
+    def __init__(self, seed):
+        self.draw, self.tables = random.Random(seed), [""]
+
+    def column(self, name):
+        name = self.draw.choice(self.tables) + name
+        return name, f"F.col('{name}')"
+
+    def form(self, forms, depth, same=None):
+        sql, _, python = self.draw.choice([each.strip() for each in re.split("[;\n]", forms) if each.strip()]).partition(" => ")
+        kinds = {"any": self.draw.choice(list(COLUMNS)), "same": same}
+        parts = []
+
+        def fill(match):
+            kind = self.draw.choice(NUMBERS) if match[1] == "other" else kinds.get(match[1], match[1])
+            if match[1] == "same" and kind in ("double", "decimal") and parts and self.draw.random() < 0.3:
+                kind = "int"
+            parts.append(self.column("id") if kind == "key" else self.expression(kind, depth - 1))
+            return parts[-1][0]
+
+        numbers = iter(range(9))
+        python = python.strip() or "F." + re.sub(r"{\w+}", lambda _: f"{{{next(numbers)}}}", sql.strip())
+        return re.sub(r"{(\w+)}", fill, sql.strip()), python.format(*(part[1] for part in parts))
+
+    def expression(self, kind=None, depth=2):
+        kind, luck = kind or self.draw.choice(list(COLUMNS)), self.draw.random()
+        if depth <= 0 or luck < 0.15:
+            literal = self.draw.random() < 0.2
+            return self.draw.choice(LITERALS[kind]) if literal else self.column(self.draw.choice(COLUMNS[kind]))
+        return self.form(GENERIC if luck < 0.3 else FORMS[kind], depth, kind)
+
+    def items(self, pairs):
+        """Half of the columns keep the names that the engine gives them."""
+        named = [
+            (f"{sql} AS c{n}", f"{python}.alias('c{n}')") if self.draw.random() < 0.5 else (sql, python)
+            for n, (sql, python) in enumerate(pairs)
+        ]
+        return ", ".join(each[0] for each in named), ", ".join(each[1] for each in named)
+
+    def source(self, may_join=True):
+        sql, python = "t", "t"
+        if may_join and self.draw.random() < 0.25:
+            how = self.draw.choice(["inner", "left", "right", "full", "left semi", "left anti"])
+            left, right = self.draw.choice(["kk", "ii", "il", "mm", "mi", "ss", "bb", ("day", "day"), ("digits", "i")])
+            self.tables = ["x.", "y."]
+            more = self.expression("boolean", 1) if self.draw.random() < 0.3 else ("true", "F.lit(True)")
+            sql = f"t x {how.upper()} JOIN u y ON x.{left} = y.{right} AND {more[0]}"
+            on = f"(F.col('x.{left}') == F.col('y.{right}')) & {more[1]}"
+            python = f"t.alias('x').join(u.alias('y'), {on}, '{how.replace(' ', '_')}')"
+            self.tables = ["x."] if " " in how else self.tables
+        if self.draw.random() < 0.4:
+            condition = self.expression("boolean")
+            sql, python = f"{sql} WHERE {condition[0]}", f"{python}.where({condition[1]})"
+        return sql, python
+
+    def projection(self):
+        source = self.source()
+        items = self.items([self.expression(None, self.draw.choice([1, 2, 2, 3])) for _ in range(2)])
+        if self.draw.random() < 0.15:
+            return f"SELECT DISTINCT {items[0]} FROM {source[0]}", f"{source[1]}.select({items[1]}).distinct()"
+        return f"SELECT {items[0]} FROM {source[0]}", f"{source[1]}.select({items[1]})"
+
+    def grouping(self):
+        source = self.source(may_join=self.draw.random() < 0.7)
+        aggregates = [self.form(AGGREGATES, self.draw.choice([1, 2])) for _ in range(2)]
+        while self.tables != [""] and "max_by" in str(aggregates):  # In a join its key would have ties.
+            aggregates = [self.form(AGGREGATES, 2)]
+        items, luck = self.items(aggregates), self.draw.random()
+        if luck < 0.2:
+            return f"SELECT {items[0]} FROM {source[0]}", f"{source[1]}.agg({items[1]})"
+        key = self.column(self.draw.choice(["k", "b", "i", "day", "m"])) if luck < 0.7 else self.expression(None, 1)
+        rollup = 0.2 < luck < 0.3
+        return (
+            f"SELECT {key[0]} AS g, {items[0]} FROM {source[0]} GROUP BY {f'ROLLUP({key[0]})' if rollup else 1}",
+            f"{source[1]}.{'rollup' if rollup else 'groupBy'}({key[1]}.alias('g')).agg({items[1]})",
+        )
+
+    def window(self):
+        source, ranks = self.source(may_join=False), self.draw.random() < 0.5
+        call = self.form(RANKINGS if ranks else RUNNING, self.draw.choice([1, 2]))
+        frame = ("", "") if ranks else self.draw.choice(FRAMES)
+        part, order = self.column(self.draw.choice("kb")), self.column(self.draw.choice(["i", "d", "m", "s", "day"]))
+        way = self.draw.choice(["asc", "desc", "asc_nulls_last"])
+        ties = bool(re.match("rank|dense|percent|cume|sum|avg|count", call[0])) and not frame[0]
+        over = f"PARTITION BY {part[0]} ORDER BY {order[0]} {way.upper().replace('_', ' ')}{'' if ties else ', id'}"
+        window = f"Window.partitionBy({part[1]}).orderBy({order[1]}.{way}(){'' if ties else ', F.col(ID)'})"
+        items = self.items([(f"{call[0]} OVER ({over}{frame[0]})", f"{call[1]}.over({window}{frame[1]})")])
+        return f"SELECT id, {items[0]} FROM {source[0]}", f"{source[1]}.select('id', {items[1]})"
+
+    def set_operation(self):
+        kind = self.draw.choice(list(COLUMNS))
+        other = self.draw.choice(NUMBERS) if kind in NUMBERS else kind
+        left, right = self.expression(kind, 1), self.expression(other, 1)
+        word, method = self.draw.choice(
+            [("UNION ALL", "union"), ("INTERSECT", "intersect"), ("EXCEPT", "subtract"), ("EXCEPT ALL", "exceptAll")]
+        )
+        return (
+            f"SELECT {left[0]} AS v FROM t {word} SELECT {right[0]} FROM u",
+            f"t.select({left[1]}.alias('v')).{method}(u.select({right[1]}))",
+        )
+
+    def top(self):
+        key, way = self.expression(None, 1), self.draw.choice(["asc", "desc"])
+        return (
+            f"SELECT id, {key[0]} AS v FROM t ORDER BY v {way}, id LIMIT 5",
+            f"t.select('id', {key[1]}.alias('v')).orderBy(F.{way}('v'), 'id').limit(5)",
+        )
+
+    def subquery(self):
+        kind = self.draw.choice(["int", "decimal", "string", "date"])
+        outer, inner = self.expression(kind, 1)[0], self.expression(kind, 1)[0]
+        condition = self.draw.choice(
+            [
+                f"{outer} IN (SELECT {inner} FROM u)",
+                f"{outer} NOT IN (SELECT {inner} FROM u)",
+                f"{outer} > (SELECT min({inner}) FROM u)",
+                f"{outer} >= (SELECT max({inner}) FROM u WHERE u.k = t.k)",
+                f"EXISTS (SELECT 1 FROM u WHERE u.i = t.i AND {self.expression('boolean', 1)[0]})",
+            ]
+        )
+        sql = f"SELECT id FROM t WHERE {condition}"
+        return sql, f"spark.sql({sql!r})"
+
+
+def query(seed):
+    maker = Query(seed)
+    kinds = [maker.projection, maker.grouping, maker.window, maker.set_operation, maker.top, maker.subquery]
+    sql, python = maker.draw.choices(kinds, [45, 25, 14, 6, 5, 5])[0]()
+    return python if seed % 2 else f"spark.sql({sql!r})"
+
+
+def plain(value):
+    if isinstance(value, list):
+        return [plain(each) for each in value]
+    return value if isinstance(value, (float, int, type(None))) else str(value)
+
+
+def run(first, count, path):
+    from pyspark.sql import SparkSession, Window, functions
+
+    builder = SparkSession.builder.config("spark.sql.shuffle.partitions", 1).config("spark.sql.session.timeZone", "UTC")
+    spark = builder.getOrCreate()
+    names = {"spark": spark, "F": functions, "Window": Window, "D": decimal.Decimal, "datetime": datetime, "ID": "id"}
+    for name, size in (("t", 30), ("u", 12)):
+        names[name] = spark.createDataFrame(rows(size, size), SCHEMA).coalesce(1).localCheckpoint()
+        names[name].createOrReplaceTempView(name)
+    answers = {}
+    for seed in range(first, first + count):
+        try:
+            result = eval(query(seed), names)
+            answers[seed] = {"columns": result.dtypes, "rows": [plain(list(row)) for row in result.collect()]}
+        except Exception as error:
+            answers[seed] = {"error": f"{type(error).__name__}: {str(error).strip()[:300]}"}
+    with open(path, "w") as file:
+        json.dump(answers, file)
+
+
+def same(left, right):
+    """The last digits of a double may differ."""
+    if isinstance(left, list) and isinstance(right, list):
+        return len(left) == len(right) and all(map(same, left, right))
+    if isinstance(left, float) and isinstance(right, float):
+        return math.isclose(left, right, rel_tol=1e-9, abs_tol=1e-7) or math.isnan(left) and math.isnan(right)
+    return left == right and type(left) is type(right)
+
+
+def in_order(found):
+    return sorted(found, key=lambda row: [f"{x + 0.0:.6e}" if isinstance(x, float) else str(x) for x in row])
+
+
+def verdict(sparks, tusks):
+    if "error" in sparks:
+        return "same" if "error" in tusks else "wraps" if "ARITHMETIC_OVERFLOW" in sparks["error"] else "wrong"
+    if "error" in tusks:
+        return "refused" if "stock Spark" in tusks["error"] else "failed"
+    agree = sparks["columns"] == tusks["columns"] and same(in_order(sparks["rows"]), in_order(tusks["rows"]))
+    return "same" if agree else "wrong"
+
+
+def difference(sparks, tusks):
+    if "error" in sparks or "error" in tusks:
+        return sparks.get("error", "rows"), tusks.get("error", "rows")
+    for pair in [*zip(sparks["columns"], tusks["columns"]), *zip(in_order(sparks["rows"]), in_order(tusks["rows"]))]:
+        if not same(*pair):
+            return pair
+    return f"{len(sparks['rows'])} rows", f"{len(tusks['rows'])} rows"
+
+
+def compare(*paths):
+    with open(paths[0]) as left, open(paths[1]) as right:
+        sparks, tusks = json.load(left), json.load(right)
+    counts = collections.Counter()
+    for seed in tusks:
+        found = verdict(sparks[seed], tusks[seed])
+        counts[found] += 1
+        if found != "same":
+            print("{} {}: {}\n  Spark: {}\n  Tusk:  {}".format(found, seed, query(int(seed)), *difference(sparks[seed], tusks[seed])))
+    print(f"{len(tusks)} queries: {dict(counts)}; Spark fails in {sum('error' in sparks[seed] for seed in tusks)}")
+    return counts["wrong"] + counts["failed"] > 0 or counts["refused"] * 50 >= len(tusks)
+
+
+if __name__ == "__main__":
+    sys.exit(run(int(sys.argv[2]), int(sys.argv[3]), sys.argv[4]) if sys.argv[1] == "run" else compare(*sys.argv[2:]))
