@@ -27,12 +27,16 @@ install(TARGETS libtusk EXPORT TuskTargets DESTINATION ${home}/lib
         INCLUDES DESTINATION include include/tusk/detail)
 install(TARGETS tusk_runner DESTINATION ${home}/lib)
 
-# Python: the package, its native half, and its cloudpickle.
+# Python: the package, its native half, its cloudpickle and its copy of PySpark's client.
 install(TARGETS tusk-python DESTINATION ${home}/bin)
-install(DIRECTORY python/tusk ${PROJECT_BINARY_DIR}/python/tusk_cloudpickle DESTINATION ${home}/python
-        PATTERN __pycache__ EXCLUDE)
+install(DIRECTORY python/tusk ${PROJECT_BINARY_DIR}/python/tusk_cloudpickle ${PROJECT_BINARY_DIR}/python/tusk_spark_client
+        DESTINATION ${home}/python PATTERN __pycache__ EXCLUDE)
 install(FILES ${PROJECT_BINARY_DIR}/python/tusk_cloudpickle/LICENSE DESTINATION share/doc/tusk/bundled
         RENAME cloudpickle.copyright)
+install(FILES ${PROJECT_BINARY_DIR}/python/tusk_spark_client/LICENSE DESTINATION share/doc/tusk/bundled
+        RENAME pyspark-client.copyright)
+install(FILES ${PROJECT_BINARY_DIR}/python/tusk_spark_client/NOTICE DESTINATION share/doc/tusk/bundled
+        RENAME pyspark-client.notice)
 
 # A wheel cannot hold links, so it has a copy of this program in the place of each link in bin/.
 tusk_program(tusk-front SRCS packaging/front_main.cc HEADERS none)

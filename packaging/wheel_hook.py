@@ -1,10 +1,11 @@
-"""Hatchling's build hook: fills the wheel with what `cmake --install` installs.
+"""Hatchling's hooks: they fill the wheel with what `cmake --install` installs, and name its extra.
 
 An installer puts the wheel's scripts into PREFIX/bin and its data into PREFIX, so a virtual environment becomes
 an installation like any other, in which CMake and the shells find their files.
 """
 
 import platform
+import runpy
 import shutil
 import sys
 import tempfile
@@ -12,9 +13,16 @@ from pathlib import Path
 from typing import Any
 
 from hatchling.builders.hooks.plugin.interface import BuildHookInterface
+from hatchling.metadata.plugin.interface import MetadataHookInterface
 
 sys.path.insert(0, str(Path(__file__).parent))
 import staged_tree  # noqa: E402
+
+
+class ExtrasHook(MetadataHookInterface):
+    def update(self, metadata: dict[str, Any]) -> None:
+        packages = runpy.run_path(str(staged_tree.ROOT / "python/tusk/_tables/requirements.py"))["PACKAGES"]
+        metadata["optional-dependencies"] = {"sql": list(packages)}
 
 
 class WheelHook(BuildHookInterface):
@@ -30,9 +38,10 @@ class WheelHook(BuildHookInterface):
         # Each file is named, because hatchling would filter a folder by the project's patterns.
         files = [path for path in prefix.rglob("*") if path.is_file()]
         build_data["shared_data"] = {str(path): str(path.relative_to(prefix)) for path in files}
-        # `tusk submit` serves any interpreter from lib/tusk/python. This copy is for `import tusk`.
+        # `tusk submit` serves any interpreter from lib/tusk/python. This copy is for `import tusk`, and it finds
+        # the large client there.
         importable = Path(self.scratch.name, "python")
-        shutil.copytree(prefix / "lib/tusk/python", importable)
+        shutil.copytree(prefix / "lib/tusk/python", importable, ignore=shutil.ignore_patterns("tusk_spark_client"))
         build_data["force_include"] = {str(package): package.name for package in importable.iterdir()}
         build_data["pure_python"] = False
         # By this tag an installer refuses the wheel on an older system or another processor.

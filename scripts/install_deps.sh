@@ -21,7 +21,7 @@ packages=(
   libssl-dev libboost-dev libboost-filesystem-dev
   # text, logs, configuration
   libspdlog-dev libpugixml-dev nlohmann-json3-dev libre2-dev
-  # the build fetches cloudpickle with these
+  # the build fetches cloudpickle and PySpark's client with these
   python3-pip ca-certificates
 )
 developing=(mold git clang-format-19 libgtest-dev libgmock-dev procps python3-venv zsh)

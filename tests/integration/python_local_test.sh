@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../lib/cluster.sh"
 . "$(dirname "$0")/../lib/python.sh"
 
-run_python_tests test_operators test_context test_files test_submit
+run_python_tests test_operators test_context test_files test_submit test_requirements
 if compares_figures; then run_python_tests test_beyond_memory; fi
 run_tutorial
 echo "to be or not to be" >"$scratch/text"
@@ -15,7 +15,7 @@ expect_contains "$(echo 'sc.range(101).sum()' | tusk pyspark 2>&1)" 5050
 expect_contains "$(tusk submit --version)" "PySpark version"
 
 # The build refuses any other file in the place of its cloudpickle.
-echo "include($sources/cmake/TuskCloudpickle.cmake)
+echo "include($sources/cmake/TuskPythonPackages.cmake)
   tusk_fetch_cloudpickle($scratch/fetched)" >"$scratch/fetch.cmake"
 expect_failure env TUSK_CLOUDPICKLE_WHEEL="$scratch/text" cmake -P "$scratch/fetch.cmake"
 expect_contains "$failure" "has the SHA-256"

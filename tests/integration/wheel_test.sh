@@ -27,9 +27,14 @@ loaded=$(find "$venv/lib/tusk/bin" "$venv"/lib/tusk/lib/*.so -type f -exec ldd {
 expect_equal "$(grep -vF "=> $venv/" <<<"$loaded" | grep -vE 'lib(c|m|stdc\+\+|gcc_s|pthread|dl|rt|resolv)\.so' || true)" \
   "" "libraries of the system"
 expect_equal "$(grep -rlF "$sources" "$venv/lib/cmake" || true)" "" "files that name the sources"
-for licence in {cloudpickle,libarchive-dev,'libboost*-dev',nlohmann-json3-dev,'libssl3*'}.copyright common-licenses/Apache-2.0; do
+for licence in {cloudpickle,pyspark-client,libarchive-dev,'libboost*-dev',nlohmann-json3-dev,'libssl3*'}.copyright common-licenses/Apache-2.0; do
   (cd "$venv/share/doc/tusk/bundled" && compgen -G "$licence" >/dev/null) || fail "the wheel has no licence $licence"
 done
+for python in "$venv/bin/python" "$scratch/linked/bin/python"; do
+  client=$("$python" -I -c 'from tusk._tables.requirements import client_folder; print(client_folder())')
+  [ -f "$client/sql/types.py" ] || fail "$python does not find PySpark's client"
+done
+expect_contains "$(cat "$venv"/lib/python*/site-packages/tusk_hadoop-*/METADATA)" "Requires-Dist: pysail=="
 
 PATH=$scratch/uv/bin:$PATH
 start_cluster --workers 2

@@ -1,0 +1,187 @@
+"""What tables need beside Tusk, whether this interpreter has it, and the command that installs it.
+
+Run as a program, this file installs what is missing. So it imports nothing of Tusk. It is also read by Pythons that are
+too old for tables, and whatever only the command needs is imported late.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+
+# The wheel's extra [sql] is made of this list. A requirement is either a pin or a range with both of its ends.
+PACKAGES = (
+    "pysail==0.7.2",
+    "hdfs-native==0.14.7",
+    "pyarrow>=18,<28",
+    "pandas>=2.2,<3",
+    "numpy>=1.26,<3",
+    "grpcio>=1.76,<2",
+    "grpcio-status>=1.76,<2",
+    "googleapis-common-protos>=1.71,<2",
+    "protobuf>=6.33.5,<8",
+    "zstandard>=0.25,<1",
+    "pyyaml>=6,<7",
+    "fastavro>=1.9,<2",
+)
+OLDEST_PYTHON, NEWEST_PYTHON = (3, 10), (3, 14)
+
+_PYTHON = f"python{sys.version_info[0]}.{sys.version_info[1]}"
+_SYSTEM_FOLDER = f"/usr/local/lib/tusk/{_PYTHON}"
+_SITE_FOLDERS = ("site-packages", "dist-packages")
+
+
+def client_folder() -> str:
+    """Returns the folder tusk_spark_client, or "" if this copy of the package has none, as in a container."""
+    beside = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+    parents = [beside]
+    if os.path.basename(beside) in _SITE_FOLDERS:  # The wheel has the client only once, below its prefix.
+        parents.append(os.path.join(beside, "../../../lib/tusk/python"))
+    folders = (os.path.abspath(os.path.join(parent, "tusk_spark_client")) for parent in [*parents, *sys.path])
+    return next(filter(os.path.isdir, folders), "")
+
+
+def package_folders() -> list[str]:
+    """Returns the private folders that exist for this version of Python. An earlier one hides the later ones."""
+    return list(filter(os.path.isdir, (_chosen_folder(), _home_folder(), _SYSTEM_FOLDER)))
+
+
+def problem() -> str:
+    """Puts the private folders on sys.path. Returns "" if tables can be used, and else one line with the cure."""
+    if too_old_or_new := _python_problem():
+        return too_old_or_new
+    _extend_path()
+    if missing := _missing():
+        return f"DataFrames and SQL need packages that are missing ({', '.join(missing)}). Run: {install_command()}"
+    return ""
+
+
+def install_command() -> str:
+    """Returns one line for the shell that installs the packages for this interpreter."""
+    import shlex
+
+    target = _target()
+    # Without --upgrade, pip leaves the packages that a target folder has already.
+    options = ["--upgrade", "--target", target] if target else []
+    return f"{_installer()} {shlex.join([*options, *PACKAGES])}"
+
+
+def _chosen_folder() -> str:
+    folder = os.environ.get("TUSK_SQL_PACKAGES")
+    return os.path.abspath(folder) if folder else ""
+
+
+def _home_folder() -> str:
+    return os.path.expanduser(f"~/.local/share/tusk/{_PYTHON}")
+
+
+def _python_problem() -> str:
+    if OLDEST_PYTHON <= sys.version_info[:2] <= NEWEST_PYTHON:
+        return ""
+    oldest, newest, this = (f"{each[0]}.{each[1]}" for each in (OLDEST_PYTHON, NEWEST_PYTHON, sys.version_info))
+    return (
+        f"DataFrames and SQL need Python {oldest} to {newest}, and {sys.executable} is {this}: "
+        "name another one in PYSPARK_PYTHON."
+    )
+
+
+def _extend_path() -> None:
+    """The private folders come before the interpreter's own packages, whose versions may not fit."""
+    folders = package_folders()
+    rest = [entry for entry in sys.path if entry not in folders]
+    at = next((at for at, entry in enumerate(rest) if os.path.basename(entry) in _SITE_FOLDERS), len(rest))
+    sys.path[:] = [*rest[:at], *folders, *rest[at:]]
+    for folder in folders:  # Python remembers a folder that did not exist when it first looked.
+        sys.path_importer_cache.pop(folder, None)
+
+
+def _missing() -> list[str]:
+    installed = _installed()
+    missing = []
+    for requirement in PACKAGES:
+        name, pinned, bounds = requirement.partition("==")
+        if not pinned:
+            name, _, bounds = requirement.partition(">=")
+        found = installed.get(name.replace("-", "_"))
+        lowest, _, beyond = bounds.partition(",<")
+        if found is None:
+            missing.append(name)
+        elif not (found == bounds if pinned else _numbers(lowest) <= _numbers(found) < _numbers(beyond)):
+            missing.append(f"{requirement} instead of {found}")
+    return missing
+
+
+def _numbers(version: str) -> list[int]:
+    return [int(part) if part.isdigit() else 0 for part in version.split(".")]
+
+
+def _installed() -> dict[str, str]:
+    """Returns the version that an import would find of each package. importlib.metadata takes ten times as long."""
+    versions = {}
+    for folder in reversed(sys.path):
+        try:
+            records = [entry for entry in os.scandir(folder) if entry.name.endswith((".dist-info", ".egg-info"))]
+            # An upgrade in a target folder leaves the record of the earlier version behind.
+            records.sort(key=lambda entry: entry.stat().st_mtime_ns)
+        except OSError:
+            continue
+        for record in records:
+            name, _, rest = record.name.rpartition(".")[0].partition("-")
+            versions[name.lower()] = rest.partition("-")[0]
+    return versions
+
+
+def _target() -> str:
+    """Returns the private folder to install into, or "" for the interpreter's own environment."""
+    import sysconfig
+
+    if chosen := _chosen_folder():
+        return chosen
+    in_venv = sys.prefix != sys.base_prefix
+    managed = not in_venv and os.path.exists(os.path.join(sysconfig.get_path("stdlib"), "EXTERNALLY-MANAGED"))
+    # A private folder that exists would hide what is installed into the environment.
+    if not managed and not package_folders() and os.access(sysconfig.get_path("purelib"), os.W_OK):
+        return ""
+    return _SYSTEM_FOLDER if os.geteuid() == 0 and not os.path.isdir(_home_folder()) else _home_folder()
+
+
+def _installer() -> str:
+    """Returns the command up to its options, with whichever installer this machine has."""
+    import glob
+    import importlib.util
+    import shlex
+    import shutil
+
+    python = shlex.quote(sys.executable)
+    if importlib.util.find_spec("pip"):
+        return f"{python} -m pip install"
+    if uv := shutil.which("uv"):
+        return f"{shlex.quote(uv)} pip install --python {python}"
+    # pip runs from the wheel that Python keeps for new virtual environments. Debian keeps it in a place of its own.
+    for folder in (os.path.join(os.path.dirname(os.__file__), "ensurepip/_bundled"), "/usr/share/python-wheels"):
+        if wheels := glob.glob(os.path.join(glob.escape(folder), "pip-*.whl")):
+            return f"{python} {shlex.quote(wheels[0] + '/pip')} install"
+    other = "" if sys.executable == "/usr/bin/python3" else f" --python {python}"
+    debians = f"/usr/bin/python3 -m pip{other} install"
+    if os.path.isdir("/usr/lib/python3/dist-packages/pip"):
+        return debians
+    apt = "apt-get" if os.geteuid() == 0 else "sudo apt-get"
+    return f"{apt} update && {apt} install -y --no-install-recommends python3-pip && {debians}"
+
+
+def _install() -> str:
+    """Installs the packages unless they are there, and returns what is still wrong."""
+    import subprocess
+
+    if problem() and not _python_problem():
+        command = install_command()
+        print(command, file=sys.stderr, flush=True)
+        if subprocess.run(command, shell=True, stdout=sys.stderr).returncode != 0:
+            return "The packages for DataFrames and SQL could not be installed: the lines above say why."
+    return problem()
+
+
+if __name__ == "__main__":
+    # The modules beside this file must not be taken for those of the standard library.
+    sys.path[:] = [entry for entry in sys.path if entry != os.path.dirname(os.path.realpath(__file__))]
+    sys.exit(_install() or None)

@@ -1,0 +1,45 @@
+"""What tables say about their packages, in an interpreter that has none."""
+
+import os
+import shlex
+import subprocess
+import sys
+import unittest
+
+from session import WithFolder
+
+from tusk._tables import requirements
+
+PROBLEM = "from tusk._tables.requirements import problem; print(problem())"
+
+
+class Client(unittest.TestCase):
+    def test_the_build_has_the_client_without_what_tusk_replaces(self):
+        folder = requirements.client_folder()
+        for name in ("sql/types.py", "errors/error-conditions.json", "LICENSE", "NOTICE"):
+            self.assertTrue(os.path.exists(f"{folder}/{name}"), name)
+        self.assertFalse({"__init__.py", "ml", "cloudpickle"} & set(os.listdir(folder)))
+
+
+@unittest.skipIf(sys.version_info < requirements.OLDEST_PYTHON, "this Python is too old for tables")
+class Packages(WithFolder):
+    def problem(self):
+        variables = {**os.environ, "TUSK_SQL_PACKAGES": f"{self.folder}/my packages"}
+        return subprocess.check_output([sys.executable, "-c", PROBLEM], env=variables, text=True).removesuffix("\n")
+
+    def record(self, name, version, when):
+        record = os.path.dirname(self.write(f"my packages/{name.replace('-', '_')}-{version}.dist-info/METADATA", ""))
+        os.utime(record, (when, when))
+
+    def test_versions_that_do_not_fit_are_named_with_the_command(self):
+        for requirement in requirements.PACKAGES:
+            self.record(*requirement.replace(">=", "==").partition(",")[0].split("=="), when=1)
+        self.assertEqual(self.problem(), "")
+        self.record("pysail", "0.7.20", when=2)
+        self.record("pandas", "3.0.0", when=2)
+        what, _, command = self.problem().partition(" Run: ")
+        self.assertRegex(what, r"\(pysail==\S+ instead of 0.7.20, pandas\S+ instead of 3.0.0\)")
+        self.assertNotIn("\n", command)
+        words = shlex.split(command)
+        self.assertIn(sys.executable, words)
+        self.assertEqual(words[words.index("--target") + 1 :], [f"{self.folder}/my packages", *requirements.PACKAGES])
