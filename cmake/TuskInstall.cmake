@@ -29,6 +29,7 @@ install(TARGETS tusk_runner DESTINATION ${home}/lib)
 
 # Python: the package, its native half, its cloudpickle and its copy of PySpark's client.
 install(TARGETS tusk-python DESTINATION ${home}/bin)
+install(TARGETS tusk_same_user DESTINATION ${home}/lib)
 install(DIRECTORY python/tusk ${PROJECT_BINARY_DIR}/python/tusk_cloudpickle ${PROJECT_BINARY_DIR}/python/tusk_spark_client
         DESTINATION ${home}/python PATTERN __pycache__ EXCLUDE)
 install(FILES ${PROJECT_BINARY_DIR}/python/tusk_cloudpickle/LICENSE DESTINATION share/doc/tusk/bundled

@@ -7,3 +7,10 @@ tusk_library(
 # It runs on workers as a job does, so it may load no library but libtusk: of common/base it can use only
 # what libtusk exports.
 tusk_program(tusk-python SRCS python_main.cc DEPS Tusk::tusk common_archive)
+
+# It is preloaded into Python, which has neither a sanitizer's runtime nor that of C++.
+add_library(tusk_same_user MODULE same_user.cc)
+target_compile_options(tusk_same_user PRIVATE -fno-exceptions -fno-sanitize=all)
+target_link_options(tusk_same_user PRIVATE -fno-sanitize=all LINKER:--no-undefined)
+target_link_libraries(tusk_same_user PRIVATE ${CMAKE_DL_LIBS})
+add_dependencies(tusk-python tusk_same_user)
