@@ -133,10 +133,6 @@ StatusOr<std::unique_ptr<DriverLink>> DriverLink::Create(const Options& options,
 
 DriverLink::DriverLink(std::unique_ptr<GrpcChannel> channel) : channel_(std::move(channel)) {}
 
-DriverLink::~DriverLink() {
-  if (const GrpcStreamPtr open = stream()) open->Cancel();
-}
-
 GrpcStreamPtr DriverLink::stream() const {
   MutexLock lock(mu_);
   return stream_;

@@ -40,7 +40,6 @@ class DriverLink final : public DriverOutlet {
 
   static StatusOr<std::unique_ptr<DriverLink>> Create(const Options& options, const Clock* clock,
                                                       Executor* executor);
-  ~DriverLink() override;
 
   // Once: dials, says hello and delivers what comes.
   void Open(const RunnerHello& hello, Deliver deliver, Closed closed) EXCLUDES(mu_);
