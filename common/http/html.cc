@@ -97,7 +97,7 @@ const char* StyleOfState(std::string_view state) {
   constexpr std::pair<const char*, std::string_view> kWordsOfStyle[] = {
       {"good", "succeeded finished live active healthy registered"},
       {"busy", "running"},
-      {"warn", "killed decommissioning decommissioned stale lagging"},
+      {"warn", "killed cancelled decommissioning decommissioned stale lagging"},
       {"bad", "failed lost dead unhealthy unreachable corrupt missing full"}};
   for (const auto& [style, words] : kWordsOfStyle) {
     for (const std::string_view word : Split(words, ' ')) {

@@ -54,13 +54,15 @@ double Waited(const JobView& job, const StageView& stage) {
   return SecondsBetween(stage.status->start_ms, *first);
 }
 
-// Returns how long no stage has run, between the first one and the last.
+// Returns how long no stage or query has run, between the first one and the last.
 double SecondsBetweenStages(const JobView& job) {
   std::multimap<double, double> spans;
   for (const StageView& stage : job.stages) {
     if (stage.status->start_ms != 0)
       spans.emplace(SecondsBetween(job.status.start_ms, stage.status->start_ms), stage.seconds);
   }
+  for (const QueryDetail& query : job.queries)
+    spans.emplace(SecondsBetween(job.status.start_ms, query.start_ms), job.SecondsOf(query));
   double idle = 0;
   double end = spans.empty() ? 0 : spans.begin()->first;
   for (const auto& [begin, seconds] : spans) {
@@ -99,6 +101,14 @@ std::string CureForRdds(const StageView* reader) {
 std::string SlowestThing(const JobView& job) {
   const auto worked = [&](const StageView& stage) { return stage.seconds - Waited(job, stage); };
   const auto stage = std::ranges::max_element(job.stages, {}, worked);
+  const auto query = std::ranges::max_element(
+      job.queries, {}, [&](const QueryDetail& one) { return job.SecondsOf(one); });
+  if (query != job.queries.end() &&
+      (stage == job.stages.end() || job.SecondsOf(*query) > stage->seconds)) {
+    return std::string(job.detail.queries_left_out > 0 ? "The slowest listed" : "The slowest") +
+           " query is " + query->name + ", with " + SecondsText(job.SecondsOf(*query)) + " of " +
+           SecondsText(job.seconds) + ".";
+  }
   if (stage == job.stages.end() || stage->status->start_ms == 0) return "";
   const bool all_stages = job.stages.front().number() <= 1;
   const auto sentence = [&](const std::string& part, double seconds, const std::string& more) {

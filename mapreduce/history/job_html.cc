@@ -17,6 +17,9 @@ th { white-space: nowrap; }
 summary { cursor: pointer; }
 details[open] { margin-bottom: 1em; }
 details details { margin-left: 1em; }
+.queries td { vertical-align: top; }
+.queries th:nth-child(2), .queries td:nth-child(2) { width: 100%; text-align: left; }
+.queries pre { margin: 0.3em 0; }
 .graph { display: grid; grid-auto-rows: minmax(20px, auto);
          grid-template-columns: minmax(10px, auto) minmax(0, 1fr) minmax(10px, auto); }
 .graph small, .graph .facts { color: var(--soft); font-weight: normal; }

@@ -10,6 +10,7 @@
 #include "mapreduce/history/job_findings.h"
 #include "mapreduce/history/job_graph.h"
 #include "mapreduce/history/job_html.h"
+#include "mapreduce/history/job_queries.h"
 #include "mapreduce/history/job_tasks.h"
 
 namespace tusk::mapreduce {
@@ -71,6 +72,7 @@ Html Findings(const JobView& job) {
 }
 
 Html Graph(const JobView& job) {
+  if (job.stages.empty() && !job.queries.empty()) return {};
   if (job.stages.empty()) return HtmlParagraph("The program has begun no job.");
   Html note;
   if (std::ranges::any_of(job.stages,
@@ -216,8 +218,8 @@ std::string RenderJobPage(const ProgramStatus& status, const ProgramDetail& deta
                           const PageHeader& header) {
   const JobView job(status, detail, now_ms);
   Html body = JobPageStyle();
-  for (const auto section :
-       {Summary, Findings, Graph, Tasks, Failures, Partitions, Cached, StageTable, AllCounters}) {
+  for (const auto section : {Summary, Findings, QueryTable, ServiceTable, Graph, Tasks, Failures,
+                             Partitions, Cached, StageTable, AllCounters}) {
     body += section(job);
   }
   return HtmlPage(header, status.name.empty() ? status.application_id : status.name, body,

@@ -213,6 +213,24 @@ TEST_F(JobPageTest, TheEnginesCountersHaveWordsAndUnitsAndTheProgramsOwnKeepThei
                         "Map-Reduce framework CPU time 2.50 s Map input records 1,234,567"));
 }
 
+TEST_F(JobPageTest, AProgramOfQueriesShowsThemAndItsServicesInThePlaceOfStages) {
+  status_.state = ProgramState::kSucceeded;
+  status_.start_ms = 1000;
+  status_.finish_ms = 9000;
+  detail_.queries = {{1, "show at <a>.py:1", "SELECT '<b>'", "<Scan>", AttemptState::kSucceeded,
+                      1000, 3000, "on <2> workers"},
+                     {.number = 2, .name = "count at a.py:2", .start_ms = 7000}};
+  detail_.services = {{.name = "<Sail>", .host = "w1", .start_ms = 1000}};
+  const std::string text = Text(Page());
+  EXPECT_THAT(text,
+              HasSubstr("The slowest query is show at &lt;a&gt;.py:1, with 3.00 s of 8.00 s."));
+  EXPECT_THAT(text, HasSubstr("on &lt;2&gt; workers Plan &lt;Scan&gt; succeeded 3.00 s 0.000 s "
+                              "2 count at a.py:2 cancelled 2.00 s 6.00 s"));
+  EXPECT_THAT(text, HasSubstr("&lt;b&gt;"));
+  EXPECT_THAT(text, HasSubstr("&lt;Sail&gt; w1 stopped 8.00 s"));
+  EXPECT_THAT(text, Not(HasSubstr("no job")));
+}
+
 TEST_F(JobPageTest, AReportOfImpossibleFiguresHasAPage) {
   for (int round = 0; round < 2; ++round) {
     AddStage({kReadsPoints}, "", {StageId(1), StageId(-5), StageId(2)});

@@ -11,8 +11,11 @@ constexpr size_t kMostEntries = 256;  // It holds for stages, and for the lists 
 }  // namespace
 
 JobView::JobView(const ProgramStatus& status, const ProgramDetail& detail, int64_t now_ms)
-    : status(status), detail(detail), attempts(LastOf(detail.attempts, kMostAttempts)) {
-  const int64_t end_ms = running() ? now_ms : status.finish_ms;
+    : status(status),
+      detail(detail),
+      attempts(LastOf(detail.attempts, kMostAttempts)),
+      queries(LastOf(detail.queries, kMostEntries)),
+      end_ms(running() ? now_ms : status.finish_ms) {
   seconds = SecondsBetween(status.start_ms, end_ms);
   const auto details = LastOf(detail.stages, kMostEntries);
   for (const StageStatus& stage : LastOf(status.stages, kMostEntries)) {
@@ -54,6 +57,11 @@ JobView::JobView(const ProgramStatus& status, const ProgramDetail& detail, int64
 const StageView* JobView::Find(StageId id) const {
   const auto found = std::ranges::lower_bound(stages, id.value(), {}, &StageView::number);
   return found != stages.end() && found->status->id == id ? &*found : nullptr;
+}
+
+double JobView::SecondsOf(const QueryDetail& query) const {
+  return query.state == AttemptState::kRunning ? SecondsBetween(query.start_ms, end_ms)
+                                               : SecondsBetween(0, query.run_ms);
 }
 
 const StageView* JobView::ReaderOf(const StageView& stage) const {

@@ -65,10 +65,14 @@ struct JobView {
   const StageView* Find(StageId id) const;
   // Returns a stage that reads the shuffle of `stage`, or null.
   const StageView* ReaderOf(const StageView& stage) const;
+  // Returns how long the query has taken, or has been running.
+  double SecondsOf(const QueryDetail& query) const;
 
   const ProgramStatus& status;
   const ProgramDetail& detail;
   std::span<const AttemptDetail> attempts;
+  std::span<const QueryDetail> queries;
+  int64_t end_ms;                 // The program's end, or the present while it runs.
   std::vector<StageView> stages;  // They are in the order of their ids.
   std::vector<FoldedAction> actions;
   std::map<LineageId, CacheUsers> cache_users;

@@ -19,6 +19,23 @@ void AddStage(StageId id, const std::string& name, const std::string& skew,
   for (const int count : counts) out->push_back(std::to_string(count));
 }
 
+StatusOr<QueryDetail> ReadQuery(Message& request) {
+  static const std::map<std::string, AttemptState> states = {
+      {"running", AttemptState::kRunning},
+      {"succeeded", AttemptState::kSucceeded},
+      {"failed", AttemptState::kFailed},
+      {"cancelled", AttemptState::kKilled}};
+  QueryDetail query{request.Number(), request.Text(), request.Text(), request.Text()};
+  const std::string state = request.Text();
+  query.run_ms = request.Number();
+  query.message = request.Text();
+  RETURN_IF_ERROR(request.status());
+  if (!states.contains(state))
+    return InvalidArgumentError("'" + state + "' is no state of a query");
+  query.state = states.at(state);
+  return query;
+}
+
 }  // namespace
 
 int ContextService::Serve() {
@@ -49,6 +66,7 @@ StatusOr<Fields> ContextService::Answer(const std::string& verb, Message& reques
     return value.has_value() ? Fields{*value} : Fields();
   }
   if (verb == "page") return Fields{engine_->page_url()};
+  if (verb == "runners") return Fields{std::to_string(engine_->expected_runners())};
   if (verb == "splits") return Splits(request);
   if (verb == "read") return ReadFile(request);
   if (verb == "node") return AddNode(request);
@@ -58,6 +76,9 @@ StatusOr<Fields> ContextService::Answer(const std::string& verb, Message& reques
     engine_->DropBroadcast(BroadcastId(request.Int()));
   } else if (verb == "drop-shuffle") {
     engine_->DropShuffle(ShuffleId(request.Int()));
+  } else if (verb == "query") {
+    ASSIGN_OR_RETURN(const QueryDetail query, ReadQuery(request));
+    engine_->NoteQuery(query);
   } else if (verb == "goodbye") {
     exit_code_ = request.Int();
   } else if (verb == "release") {
@@ -174,6 +195,7 @@ Status ContextService::StartJob(const std::string& call, Message& message) {
   if (std::string output = message.Text(); !output.empty()) {
     request.output = {.directory = std::move(output), .any_file_system = true};
   }
+  request.service = message.Int() != 0;
   RETURN_IF_ERROR(message.status());
   if (jobs_.contains(call)) return InvalidArgumentError("call " + call + " is under way");
   Job* const job = &jobs_[call];

@@ -25,7 +25,7 @@ class PythonOperator final : public Operator {
 
   Status Run(TaskContext& task, Inputs& inputs) override {
     task_ = &task;
-    timeout_ = ParseTaskTimeout(task.Option(kTaskTimeoutKey), Duration(0));
+    if (!task.is_service()) timeout_ = ParseTaskTimeout(task.Option(kTaskTimeoutKey), Duration(0));
     ASSIGN_OR_RETURN(worker_, TakeWorker(task));
     TaskService service(&task, &inputs);
     RETURN_IF_ERROR(Send(TaskMessage(inputs)));
@@ -37,7 +37,8 @@ class PythonOperator final : public Operator {
       const std::string verb = request->Text();
       if (verb == "failed") return AbortedError(request->Text());
       if (verb == "done") {
-        const bool reuse = task.Option("spark.python.worker.reuse") != "false";
+        const bool reuse =
+            !task.is_service() && task.Option("spark.python.worker.reuse") != "false";
         if (reuse && worker_->CheckMemory().ok()) KeepWorker(std::move(worker_));
         return service.Finish(*request);
       }
@@ -54,10 +55,13 @@ class PythonOperator final : public Operator {
  private:
   Fields TaskMessage(const Inputs& inputs) {
     const TaskAttemptId& id = task_->attempt();
+    const int64_t memory = task_->is_service()
+                               ? task_->all_child_memory() + task_->memory().budget()
+                               : task_->child_memory();
     Fields fields{std::string(task_->properties()), std::move(sink_)};
     for (const int64_t number :
          std::initializer_list<int64_t>{inputs.node().value(), id.stage.value(), id.partition,
-                                        id.attempt, id.serial, task_->child_memory()}) {
+                                        id.attempt, id.serial, memory}) {
       fields.push_back(std::to_string(number));
     }
     return fields;
@@ -80,7 +84,10 @@ class PythonOperator final : public Operator {
     }
     if (now - measured_ < kMeasureEvery) return Status::Ok();
     measured_ = now;
-    return worker_->CheckMemory();
+    const Status measured = worker_->CheckMemory();
+    // A service may exit right after its last message, which is then still to be read.
+    const bool ended = task_->is_service() && measured.code() == Code::kUnavailable;
+    return ended && !worker_->channel().socket().IsIdleAndOpen() ? Status::Ok() : measured;
   }
 
   // Turns "the worker is gone" into how it went.

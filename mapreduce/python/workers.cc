@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <atomic>
 #include <csignal>
 #include <set>
 #include <sstream>
@@ -137,6 +138,7 @@ struct Pool {
   Mutex mu;
   std::shared_ptr<Daemon> daemon GUARDED_BY(mu);
   std::vector<std::unique_ptr<Worker>> idle GUARDED_BY(mu);
+  std::atomic<int64_t> used_of_shares{0};  // It is the sum over all workers, idle ones too.
 };
 
 Pool& OfRunner() {
@@ -166,9 +168,16 @@ std::shared_ptr<Daemon> DaemonOtherThan(const std::shared_ptr<Daemon>& broken) {
 Worker::Worker(std::shared_ptr<Daemon> daemon, int pid, Socket socket, TaskContext& task)
     : daemon_(std::move(daemon)),
       pid_(pid),
-      share_bytes_(std::max(task.child_memory(), kLeastShareBytes)),
+      service_(task.is_service()),
+      share_bytes_(service_ ? task.all_child_memory()
+                            : std::max(task.child_memory(), kLeastShareBytes)),
       channel_(std::move(socket)),
       borrowed_(&task.memory()) {}
+
+Worker::~Worker() {
+  End();
+  OfRunner().used_of_shares -= used_of_share_;
+}
 
 Status Worker::CheckMemory() {
   int64_t mapped_pages = 0;
@@ -178,15 +187,24 @@ Status Worker::CheckMemory() {
   // Its socket does not tell of its end while a child of it holds a copy.
   if (mapped_pages == 0) return UnavailableError("the worker has ended");
   const int64_t bytes = (resident_pages - file_pages) * ::getpagesize();
-  const int64_t missing = std::max<int64_t>(bytes - share_bytes_, 0) - borrowed_.bytes();
-  if (missing < 0) borrowed_.Shrink(-missing);
-  while (missing > 0 && !borrowed_.Grow(missing)) {
-    if (TakeIdle() != nullptr) continue;  // It ends here, and returns what it has borrowed.
-    return ResourceExhaustedError("the Python worker has grown to " + std::to_string(bytes >> 20) +
-                                  " MB, more memory than its runner has left: keep less in a task, "
-                                  "use more partitions, or raise spark.executor.memory");
+  std::atomic<int64_t>& used_of_shares = OfRunner().used_of_shares;
+  if (!service_) {
+    const int64_t used = std::min(bytes, share_bytes_);
+    used_of_shares += used - std::exchange(used_of_share_, used);
   }
-  return Status::Ok();
+  for (;;) {
+    const int64_t share =
+        service_ ? std::max(share_bytes_ - used_of_shares, kLeastShareBytes) : share_bytes_;
+    const int64_t missing = std::max<int64_t>(bytes - share, 0) - borrowed_.bytes();
+    if (missing < 0) borrowed_.Shrink(-missing);
+    if (missing <= 0 || borrowed_.Grow(missing)) return Status::Ok();
+    if (TakeIdle() == nullptr) break;  // An idle worker ends here, and returns what it has held.
+  }
+  return ResourceExhaustedError(std::string(service_ ? "it" : "the Python worker") +
+                                " has grown to " + std::to_string(bytes >> 20) +
+                                " MB, more memory than its runner has left: " +
+                                (service_ ? "" : "keep less in a task, use more partitions, or ") +
+                                "raise spark.executor.memory");
 }
 
 std::string Worker::End() {
@@ -199,7 +217,7 @@ std::string Worker::End() {
 }
 
 StatusOr<std::unique_ptr<Worker>> TakeWorker(TaskContext& task) {
-  while (std::unique_ptr<Worker> idle = TakeIdle()) {
+  while (std::unique_ptr<Worker> idle = task.is_service() ? nullptr : TakeIdle()) {
     if (idle->channel().socket().IsIdleAndOpen()) return idle;
   }
   ASSIGN_OR_RETURN(auto ends, Socket::Pair());

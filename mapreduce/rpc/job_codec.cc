@@ -226,12 +226,35 @@ void DetailToProto(const CachedDetail& in, proto::ProgramDetailProto::Cached* ou
   out->set_id(in.id.value());
 }
 
+void DetailToProto(const QueryDetail& in, proto::ProgramDetailProto::Query* out) {
+  out->set_number(in.number);
+  out->set_name(in.name);
+  out->set_text(in.text);
+  out->set_plan(in.plan);
+  out->set_state(static_cast<uint32_t>(in.state));
+  out->set_start_ms(in.start_ms);
+  out->set_run_ms(in.run_ms);
+  out->set_message(in.message);
+}
+
+void DetailToProto(const ServiceDetail& in, proto::ProgramDetailProto::Service* out) {
+  out->set_name(in.name);
+  out->set_host(in.host);
+  out->set_state(static_cast<uint32_t>(in.state));
+  out->set_start_ms(in.start_ms);
+  out->set_finish_ms(in.finish_ms);
+  out->set_message(in.message);
+}
+
 void DetailToProto(const ProgramDetail& in, proto::ProgramDetailProto* out) {
   out->set_python(in.python);
   out->set_attempts_left_out(in.attempts_left_out);
   for (const StageDetail& stage : in.stages) DetailToProto(stage, out->add_stages());
   for (const AttemptDetail& attempt : in.attempts) DetailToProto(attempt, out->add_attempts());
   for (const CachedDetail& cached : in.cached) DetailToProto(cached, out->add_cached());
+  for (const QueryDetail& query : in.queries) DetailToProto(query, out->add_queries());
+  out->set_queries_left_out(in.queries_left_out);
+  for (const ServiceDetail& service : in.services) DetailToProto(service, out->add_services());
 }
 
 ProgramDetail DetailFromProto(const proto::ProgramDetailProto& in) {
@@ -249,6 +272,18 @@ ProgramDetail DetailFromProto(const proto::ProgramDetailProto& in) {
   for (const auto& one : in.cached()) {
     out.cached.push_back({one.name(), one.partitions(), one.held(), one.memory_bytes(),
                           one.disk_bytes(), one.recomputed(), one.released(), LineageId(one.id())});
+  }
+  for (const auto& one : in.queries()) {
+    if (one.state() > static_cast<uint32_t>(AttemptState::kKilled)) continue;
+    out.queries.push_back({one.number(), one.name(), one.text(), one.plan(),
+                           static_cast<AttemptState>(one.state()), one.start_ms(), one.run_ms(),
+                           one.message()});
+  }
+  out.queries_left_out = in.queries_left_out();
+  for (const auto& one : in.services()) {
+    if (one.state() > static_cast<uint32_t>(AttemptState::kKilled)) continue;
+    out.services.push_back({one.name(), one.host(), static_cast<AttemptState>(one.state()),
+                            one.start_ms(), one.finish_ms(), one.message()});
   }
   return out;
 }

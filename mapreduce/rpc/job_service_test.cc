@@ -1,5 +1,6 @@
 #include "mapreduce/rpc/job_service.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <optional>
@@ -128,6 +129,20 @@ TEST(JobReportTest, TheOperatorsOfAnOlderReportAreReadFromItsText) {
   ASSERT_EQ(operators.size(), 2u);
   EXPECT_EQ(operators[0].name + "|" + operators[0].where, "TextFile /in|");
   EXPECT_EQ(operators[1].name + "|" + operators[1].where, "Join|job.cc:12");
+}
+
+TEST(JobReportTest, QueriesAndServicesAreStored) {
+  ProgramReport report;
+  report.detail.queries = {{7, "show", "SELECT", "Scan", AttemptState::kFailed, 10, 20, "why"}};
+  report.detail.queries_left_out = 6;
+  report.detail.services = {{"Sail", "w1", AttemptState::kKilled, 30, 40, "gone"}};
+  ASSERT_OK_AND_ASSIGN(const ProgramReport read, DecodeReport(EncodeReport(report)));
+  EXPECT_THAT(read.detail.queries,
+              testing::ElementsAre(testing::FieldsAre(7, "show", "SELECT", "Scan",
+                                                      AttemptState::kFailed, 10, 20, "why")));
+  EXPECT_EQ(read.detail.queries_left_out, 6);
+  EXPECT_THAT(read.detail.services, testing::ElementsAre(testing::FieldsAre(
+                                        "Sail", "w1", AttemptState::kKilled, 30, 40, "gone")));
 }
 
 }  // namespace

@@ -147,13 +147,15 @@ bool RunnerPool::TakeBackLocked(int64_t id) {
 // Spreads what is missing over the nodes, those with the fewest runners first.
 void RunnerPool::AskForMissingLocked() {
   int there = 0;
+  int healthy = 0;
   std::vector<std::pair<int, std::string>> usable;
   for (const auto& [host, node] : nodes_) {
     there += node.wanted + node.running;
-    if (node.usable && !node.resting && node.failures < kFailuresPerNode) {
-      usable.emplace_back(node.wanted + node.running, host);
-    }
+    if (!node.usable || node.failures >= kFailuresPerNode) continue;
+    ++healthy;
+    if (!node.resting) usable.emplace_back(node.wanted + node.running, host);
   }
+  driver_->ExpectRunners(options_.count < 0 ? healthy : options_.count);
   if (options_.count < 0) {
     for (const auto& [count, host] : usable) {
       if (count == 0) AskLocked(host, nodes_.at(host).runner);

@@ -335,7 +335,7 @@ class SparkContext(Sources):
     def dump_profiles(self, path: str) -> NoReturn:
         raise needs_spark("The profiler")
 
-    def _run(self, node: Node, sink: Callable, partitions: list[int], output: str) -> list[Any]:
+    def _run(self, node: Node, sink: Callable, partitions: list[int], output: str, service: bool = False) -> list[Any]:
         job = JobSettings(
             properties=local_properties(),
             environment=self.environment,
@@ -348,7 +348,7 @@ class SparkContext(Sources):
             shim=SHIM in sys.path,
             spill_bytes=self._spill_bytes,
         )
-        return self._jobs.run(node, sink, partitions, job, output)
+        return self._jobs.run(node, sink, partitions, job, output, service)
 
 
 @atexit.register

@@ -9,7 +9,7 @@ start_cluster --workers 3 -D dfs.replication=1
 
 operators=(test_operators.{InMemory,OnDisk}.test_{joins,cache_and_files,lost_runners_are_made_up_for})
 [ -z "${TUSK_DEEP:-}" ] || operators=(test_operators)
-TUSK_TEST_MASTER=yarn run_python_tests "${operators[@]}" test_context test_files test_submit
+TUSK_TEST_MASTER=yarn run_python_tests "${operators[@]}" test_context test_files test_submit test_services
 run_tutorial --mode disk
 
 echo "to be or not to be" | tusk dfs -put - /text

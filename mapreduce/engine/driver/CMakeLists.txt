@@ -3,6 +3,8 @@ tusk_library(
   SRCS driver.cc
        driver_status.cc
        slot_use.cc
+       services.cc
+       query_log.cc
        running_attempts.cc
        attempt_log.cc
        cache_history.cc
@@ -22,6 +24,6 @@ tusk_library(
 tusk_test(
   mapreduce_driver_test
   SRCS driver_test.cc dag_scheduler_test.cc task_scheduler_test.cc partition_offsets_test.cc
-       program_log_test.cc slot_use_test.cc
+       program_log_test.cc query_log_test.cc services_test.cc slot_use_test.cc
   DEPS mapreduce_driver common_testing
   LABELS unit)

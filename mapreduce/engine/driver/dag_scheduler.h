@@ -140,6 +140,8 @@ class DagScheduler {
 
   // A waiting task was given a slot. Its spec, with the splits and map outputs as they are now.
   TaskSpec Start(const Assignment& assignment);
+  // Returns a serial for an attempt that belongs to no stage of this scheduler.
+  int64_t NewSerial() { return ++last_serial_; }
   bool MayCommit(const TaskAttemptId& id);
   // Returns the bytes that a task reads if it may share a slot with others: it reads nothing but
   // shuffles, has not been tried before, and has no barrier.

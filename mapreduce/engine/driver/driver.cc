@@ -91,6 +91,7 @@ StatusOr<LineageId> Driver::AddNode(LineageNode node) {
 }
 
 StatusOr<JobResult> Driver::Run(const JobRequest& request) {
+  if (request.service) return RunService(request);
   JobNumber number;
   {
     MutexLock lock(mu_);
@@ -237,6 +238,7 @@ void Driver::AdvanceLocked() {
   do {
     ApplyLocked(dag_.Advance(clock_->WallMillis()));
   } while (dag_.has_news());
+  PlaceServicesLocked();
   AssignLocked();
   log_.Touch();
 }
@@ -343,9 +345,20 @@ void Driver::ExpectSlots(int slots) {
   expected_slots_ = slots;
 }
 
+void Driver::ExpectRunners(int count) {
+  MutexLock lock(mu_);
+  expected_runners_ = std::max(count, 1);
+}
+
+int Driver::expected_runners() const {
+  MutexLock lock(mu_);
+  return expected_runners_;
+}
+
 bool Driver::has_waiting_tasks() const {
   MutexLock lock(mu_);
-  return tasks_.waiting() > 0;
+  return tasks_.waiting() > 0 ||
+         std::ranges::any_of(services_, [](const Service* one) { return !one->runner; });
 }
 
 std::vector<std::string> Driver::LetIdleRunnersGo(Duration idle) {
@@ -354,7 +367,8 @@ std::vector<std::string> Driver::LetIdleRunnersGo(Duration idle) {
   if (tasks_.waiting() > 0) return containers;
   for (auto it = runners_.begin(); it != runners_.end();) {
     auto& [id, runner] = *it;
-    const bool busy = !runner.running.empty() || clock_->Now() - runner.idle_since < idle;
+    const bool busy = !runner.running.empty() || runner.service.has_value() ||
+                      clock_->Now() - runner.idle_since < idle;
     if (busy || runner.silent || runner.disconnected || dag_.NeedsRunner(id)) {
       ++it;
       continue;
@@ -458,6 +472,7 @@ void Driver::TallyLocked(const std::string& host, const TaskOutcome& outcome) {
 }
 
 void Driver::EndedLocked(RunnerId id, RunnerState& runner, TaskOutcome outcome) {
+  if (runner.service == outcome.id) return ServiceTaskEndedLocked(id, runner, std::move(outcome));
   const auto ended = runner.running.End(outcome.id.serial, clock_->Now());
   if (!ended.has_value()) {  // given up meanwhile
     for (const CachedChange& change : outcome.cached) dag_.CacheChanged(id, change);
@@ -542,6 +557,7 @@ void Driver::LoseLocked(RunnerId id, const std::string& why, bool counts) {
 }
 
 void Driver::GiveUpLocked(RunnerId id, RunnerState& runner, const std::string& why, bool counts) {
+  FailServiceOnLocked(id, why);
   const RunningAttempts running = std::exchange(runner.running, {});
   const int64_t now_ms = clock_->WallMillis();
   for (const RunningAttempt& attempt : running.AtWork()) {
@@ -671,6 +687,7 @@ void Driver::Kill(const std::string& reason) {
   if (!stopped_.ok()) return;
   stopped_ = CancelledError(reason);
   dag_.CancelAll(stopped_);
+  while (!services_.empty()) EndServiceLocked(*services_.front(), AttemptState::kKilled, stopped_);
   AdvanceLocked();
 }
 

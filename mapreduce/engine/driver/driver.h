@@ -27,6 +27,7 @@
 #include "mapreduce/engine/driver/attempt_log.h"
 #include "mapreduce/engine/driver/dag_scheduler.h"
 #include "mapreduce/engine/driver/program_log.h"
+#include "mapreduce/engine/driver/query_log.h"
 #include "mapreduce/engine/driver/running_attempts.h"
 #include "mapreduce/engine/driver/task_scheduler.h"
 #include "mapreduce/engine/plan/engine.h"
@@ -81,6 +82,8 @@ class Driver final : public Engine {
   void SetStorage(LineageId node, StorageLevel storage) override EXCLUDES(mu_);
   std::string page_url() const override EXCLUDES(mu_);
   int64_t millis_left() const override EXCLUDES(mu_);
+  int expected_runners() const override EXCLUDES(mu_);
+  void NoteQuery(const QueryDetail& query) override EXCLUDES(mu_);
 
   // A runner was asked for and will come to `host`: tasks with data there wait for it a little.
   // The page links the attempts that fail there to `log_url`.
@@ -89,9 +92,11 @@ class Driver final : public Engine {
   void RunnerWillNotCome(const std::string& container) EXCLUDES(mu_);
   // How many tasks can run at a time once all runners are there that were asked for.
   void ExpectSlots(int slots) EXCLUDES(mu_);
+  void ExpectRunners(int count) EXCLUDES(mu_);
   // Tells those runners to go that have had nothing to do for `idle`, and hold nothing that a later
   // task may want. Returns their containers. None while tasks wait.
   std::vector<std::string> LetIdleRunnersGo(Duration idle) EXCLUDES(mu_);
+  // A service that waits for a runner counts too.
   bool has_waiting_tasks() const EXCLUDES(mu_);
   // Called when a job begins, without a lock. One listener, set before the first job.
   void SetWorkListener(std::function<void()> listener) { work_comes_ = std::move(listener); }
@@ -137,8 +142,9 @@ class Driver final : public Engine {
     bool silent = false;                  // has no tasks and gets none
     std::vector<TaskAttemptId> given_up;  // ran there when it fell silent
     RunningAttempts running;
-    std::set<StageId> plans;       // that it has
-    std::vector<ToRunner> outbox;  // goes with the next message, as one parcel
+    std::optional<TaskAttemptId> service;  // It stays until the runner tells that task's end.
+    std::set<StageId> plans;               // that it has
+    std::vector<ToRunner> outbox;          // goes with the next message, as one parcel
     RunnerStatus status;
   };
   struct ExpectedRunner {
@@ -149,6 +155,14 @@ class Driver final : public Engine {
     bool over = false;
     Status status;
     JobResult result;
+  };
+  // It lives in the thread that runs it, which returns once `end` is set.
+  struct Service {
+    std::shared_ptr<const StagePlan> plan;
+    TaskSpec spec;
+    std::optional<RunnerId> runner;
+    ServiceDetail detail;
+    std::optional<StatusOr<JobResult>> end;
   };
 
   Status CheckModules(const RunnerHello& hello) const;
@@ -161,6 +175,15 @@ class Driver final : public Engine {
   std::vector<int> TakeFollowersLocked(const Assignment& first) REQUIRES(mu_);
   void TakeBackFollowersLocked() REQUIRES(mu_);
   void SpeculateLocked() REQUIRES(mu_);
+  // These seven are in services.cc.
+  StatusOr<JobResult> RunService(const JobRequest& request) EXCLUDES(mu_);
+  Status AddService(const JobRequest& request, Service* service) EXCLUDES(mu_);
+  void PlaceServicesLocked() REQUIRES(mu_);
+  Service* ServiceOnLocked(RunnerId id) const REQUIRES(mu_);
+  void ServiceTaskEndedLocked(RunnerId id, RunnerState& runner, TaskOutcome outcome) REQUIRES(mu_);
+  void FailServiceOnLocked(RunnerId id, const std::string& why) REQUIRES(mu_);
+  void EndServiceLocked(Service& service, AttemptState state, StatusOr<JobResult> end)
+      REQUIRES(mu_);
   // These four are in driver_status.cc.
   void LogEndLocked(const RunnerState& runner, const RunningAttempt& attempt, AttemptState state,
                     const TaskOutcome& outcome) REQUIRES(mu_);
@@ -225,8 +248,13 @@ class Driver final : public Engine {
   // Of the jobs that this attempt has taken over from an earlier one, and has not run itself.
   std::map<JobNumber, Counters> earlier_counters_ GUARDED_BY(mu_);
   AttemptLog ended_attempts_ GUARDED_BY(mu_);
+  QueryLog queries_ GUARDED_BY(mu_);
+  std::vector<Service*> services_ GUARDED_BY(mu_);  // Those that wait or run, the oldest first.
+  std::vector<ServiceDetail> ended_services_ GUARDED_BY(mu_);  // Only the last ones are kept.
   bool followers_given_ GUARDED_BY(mu_) = false;  // Some have gone out since the last take-back.
   int expected_slots_ GUARDED_BY(mu_) = 0;
+  int expected_runners_ GUARDED_BY(mu_) = 1;
+  int32_t last_service_ GUARDED_BY(mu_) = 0;
   int32_t last_shuffle_ GUARDED_BY(mu_) = 0;
   int32_t last_job_ GUARDED_BY(mu_) = 0;
   int32_t last_runner_ GUARDED_BY(mu_) = 0;

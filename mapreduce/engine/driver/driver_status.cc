@@ -34,6 +34,13 @@ void Driver::SetPageUrl(std::string url) {
   program_.page_url = std::move(url);
 }
 
+void Driver::NoteQuery(const QueryDetail& query) {
+  MutexLock lock(mu_);
+  queries_.Note(query, clock_->WallMillis());
+  if (program_.state == ProgramState::kPreparing) program_.state = ProgramState::kRunning;
+  log_.Touch();
+}
+
 AttemptDetail Driver::DetailOf(const RunnerState& runner, const RunningAttempt& attempt,
                                AttemptState state, const std::string& message) const {
   const int64_t run_ms = attempt.begun ? ToMillis(clock_->Now() - *attempt.begun) : 0;
@@ -104,6 +111,7 @@ ProgramStatus Driver::Snapshot(ProgramDetail* detail) const {
   status.counters.Merge(dag_.counters());
   for (const auto& [job, counters] : earlier_counters_) status.counters.Merge(counters);
   dag_.FillStages(&status);
+  if (status.stages.empty()) status.progress = queries_.Progress();
   LeaveOutFollowersLocked(&status.stages);
   status.left_ms = MillisLeftLocked();
   for (const auto& [id, runner] : runners_) {
@@ -114,6 +122,9 @@ ProgramStatus Driver::Snapshot(ProgramDetail* detail) const {
   detail->python = options_.python;
   dag_.FillDetail(status.stages, detail);
   ended_attempts_.Fill(detail);
+  queries_.Fill(detail);
+  detail->services = ended_services_;
+  for (const Service* service : services_) detail->services.push_back(service->detail);
   for (const auto& [id, runner] : runners_) {
     for (const RunningAttempt& attempt : runner.running.AtWork()) {
       // An attempt whose stage is over has been told to stop.

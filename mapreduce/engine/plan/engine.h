@@ -22,6 +22,7 @@
 #include "mapreduce/engine/plan/ids.h"
 #include "mapreduce/engine/plan/job_protocol.h"
 #include "mapreduce/engine/plan/lineage.h"
+#include "mapreduce/engine/plan/program_detail.h"
 
 namespace tusk {
 class FileSystem;
@@ -45,6 +46,10 @@ struct JobRequest {
   // If set, Run calls it ten times a second with the job's stages. An error cancels the job, and
   // Run returns that error.
   std::function<Status(const std::vector<StageStatus>&)> watch;
+  // A service is one partition, without shuffles or output, whose task runs beside the slots of a
+  // runner that has no other service. It has no timeout and no second attempt, and is no stage of the
+  // program: `watch` gets none, and JobResult has only `results`.
+  bool service = false;
 };
 
 // What a stage did, for reports.
@@ -126,6 +131,12 @@ class TUSK_EXPORT Engine {
   // In the place of Run, for a job that an earlier attempt of the driver has done and whose input or
   // output may have been deleted since: returns its result, and counts it as a job of this attempt.
   virtual StatusOr<JobResult> SkipJob(const OutputSpec& output) = 0;
+
+  // Returns how many runners the program has when all that it asks for are there.
+  virtual int expected_runners() const { return 1; }
+  // Puts a query on the program's page, or changes the one that has its number. An empty name, text
+  // or plan keeps the earlier one. The engine sets `start_ms` itself.
+  virtual void NoteQuery(const QueryDetail& /*query*/) {}
 };
 
 }  // namespace tusk::mapreduce

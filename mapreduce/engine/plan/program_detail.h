@@ -72,12 +72,37 @@ struct CachedDetail {
   LineageId id;
 };
 
+// A query of DataFrames or SQL. The program runs it itself, and only tells the engine of it.
+struct QueryDetail {
+  int64_t number = 0;
+  std::string name;  // "show at course.py:12"
+  std::string text;  // It is empty unless the query was written in SQL.
+  std::string plan;
+  AttemptState state = AttemptState::kRunning;  // A cancelled query is kKilled.
+  int64_t start_ms = 0;
+  int64_t run_ms = 0;   // It counts only once the query has ended.
+  std::string message;  // Where it ran, or why it failed.
+};
+
+// A job with JobRequest::service.
+struct ServiceDetail {
+  std::string name;
+  std::string host;  // It is empty while the service waits for a runner.
+  AttemptState state = AttemptState::kRunning;
+  int64_t start_ms = 0;
+  int64_t finish_ms = 0;
+  std::string message;  // Why it failed.
+};
+
 struct ProgramDetail {
   bool python = false;
   std::vector<StageDetail> stages;
   std::vector<AttemptDetail> attempts;
   int64_t attempts_left_out = 0;
   std::vector<CachedDetail> cached;
+  std::vector<QueryDetail> queries;
+  int64_t queries_left_out = 0;
+  std::vector<ServiceDetail> services;
 };
 
 }  // namespace tusk::mapreduce

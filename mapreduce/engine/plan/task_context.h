@@ -94,6 +94,11 @@ class TUSK_EXPORT TaskContext {
   // For a shuffle's writer whose keys the engine cannot see: says that about `records` records of
   // this attempt had the key `text` and went to `partition`. Call it once for each frequent key.
   virtual void NoteHotKey(int /*partition*/, std::string /*text*/, int64_t /*records*/) {}
+
+  // Returns JobRequest::service of this attempt's job.
+  virtual bool is_service() const { return false; }
+  // Returns child_memory of all the runner's slots together.
+  virtual int64_t all_child_memory() const { return 0; }
 };
 
 // The inputs of one operator for one partition of its lineage node.

@@ -44,6 +44,7 @@ class TaskHost {
   virtual StatusOr<std::vector<std::string>> WaitAtBarrier(
       AtBarrier arrival, const std::function<Status()>& check) = 0;
   virtual int64_t child_memory() const = 0;
+  virtual int slots() const = 0;
 };
 
 class TaskExecution final : public TaskContext {
@@ -83,6 +84,8 @@ class TaskExecution final : public TaskContext {
   int64_t child_memory() const override { return host_->child_memory(); }
   StatusOr<std::vector<std::string>> AllGather(std::string message) override;
   void NoteHotKey(int partition, std::string text, int64_t records) override;
+  bool is_service() const override { return plan_->service; }
+  int64_t all_child_memory() const override { return host_->slots() * child_memory(); }
 
   // For how long the user's code has made no step; asked again and again. `again`: it could not.
   Duration StandsStill(TimePoint now, bool again) EXCLUDES(mu_);

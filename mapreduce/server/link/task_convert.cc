@@ -263,6 +263,7 @@ void To(const StagePlan& in, proto::StagePlanProto* out) {
   out->set_shuffle_partitions(in.shuffle_partitions);
   out->set_shuffle_order(static_cast<int>(in.shuffle_order));
   out->set_output_work_directory(in.output_work_directory);
+  out->set_service(in.service);
 }
 
 StatusOr<StagePlan> StageFrom(const proto::StagePlanProto& in) {
@@ -285,6 +286,7 @@ StatusOr<StagePlan> StageFrom(const proto::StagePlanProto& in) {
   out.shuffle_partitions = in.shuffle_partitions();
   out.shuffle_order = static_cast<ShuffleOrder>(in.shuffle_order());
   out.output_work_directory = in.output_work_directory();
+  out.service = in.service();
   return out;
 }
 

@@ -81,6 +81,14 @@ class Job:
         )
 
 
+class Service(Job):
+    """A job that runs beside the others until it is stopped. It has no stages, and shows nothing."""
+
+    def hear(self, kind: bytes, fields: list[bytes]) -> None:
+        if self.cancelled:
+            raise SparkException(f"{self.name} was cancelled {self.cancelled}")
+
+
 def _bar(stage: SparkStageInfo) -> str:
     bar = "=" * (BAR_WIDTH * stage.numCompletedTasks // stage.numTasks) + ">"
     counts = f"({stage.numCompletedTasks} + {stage.numActiveTasks}) / {stage.numTasks}"
@@ -100,6 +108,7 @@ class Jobs:
         self._mode, self.show_progress, self.url = mode, show_progress, url
         self._numbers = itertools.count()
         self._running: dict[int, Job] = {}
+        self._services: set[Service] = set()
         self._ended: deque[Job] = deque(maxlen=1000)
         self.said: set[str] = set()
 
@@ -113,15 +122,38 @@ class Jobs:
         for job in filter(which, self.running()):
             job.cancelled = reason
 
-    def run(self, node: Node, sink: Callable, partitions: list[int], settings: JobSettings, output: str) -> list[Any]:
+    def stop_services(self, which: Callable[[Job], bool] = lambda job: True) -> None:
+        """Their calls of `run` raise a SparkException within a tenth of a second."""
+        for service in filter(which, self._services.copy()):
+            service.cancelled = "because it is no longer needed"
+
+    def run(
+        self,
+        node: Node,
+        sink: Callable,
+        partitions: list[int],
+        settings: JobSettings,
+        output: str,
+        service: bool = False,
+    ) -> list[Any]:
         """Returns the records of the partitions, in their order. No partitions means all."""
+
+        def call(job: Job) -> list[bytes]:
+            request = (job.name, node.id, dumps(sink), partitions, pickle.dumps(settings), output, service)
+            return node.link.call("run", request, news=job.hear)
+
+        if service:
+            unnumbered = Service(-1, settings.properties, self)
+            self._services.add(unnumbered)
+            try:
+                return _unpack(call(unnumbered))
+            finally:
+                self._services.remove(unnumbered)
         job = Job(next(self._numbers), settings.properties, self)
         self._running[job.number] = job
         status = "FAILED"
         try:
-            results = node.link.call(
-                "run", job.name, node.id, dumps(sink), partitions, pickle.dumps(settings), output, news=job.hear
-            )
+            results = call(job)
             status = "SUCCEEDED"
         finally:
             job.status = status

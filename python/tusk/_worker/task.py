@@ -55,6 +55,7 @@ class Task:
         self.job: JobSettings = pickle.loads(message[0])
         self.sink = message[1]
         self.last_node, self.stage, self.partition, self.attempt, self.serial, share = map(int, message[2:])
+        self.memory_bytes = share  # A service is told all that its runner has for tasks.
         # The other half of the share is for the spill itself and for the user's functions.
         self.spill_bytes = min(self.job.spill_bytes, share // 2)
         self.spilled_bytes = 0

@@ -1,0 +1,61 @@
+#include "mapreduce/engine/driver/query_log.h"
+
+#include <algorithm>
+
+namespace tusk::mapreduce {
+namespace {
+
+constexpr size_t kQueriesKept = 100;
+constexpr size_t kQueryNameBytes = 200;
+constexpr size_t kQueryTextBytes = 4000;
+constexpr size_t kQueryPlanBytes = 8000;
+constexpr size_t kQueryMessageBytes = 1000;
+
+bool QueryRuns(const QueryDetail& query) {
+  return query.state == AttemptState::kRunning;
+}
+
+}  // namespace
+
+std::string Shortened(std::string_view text, size_t most_bytes) {
+  if (text.size() <= most_bytes) return std::string(text);
+  const auto continues = [&](size_t at) { return (static_cast<uint8_t>(text[at]) & 0xc0) == 0x80; };
+  size_t head = most_bytes / 2;
+  size_t tail = text.size() - head;
+  while (head > 0 && continues(head)) --head;
+  while (tail < text.size() && continues(tail)) ++tail;
+  return std::string(text.substr(0, head)) + " ... " + std::string(text.substr(tail));
+}
+
+void QueryLog::Note(const QueryDetail& news, int64_t now_ms) {
+  auto query = std::ranges::find(queries_, news.number, &QueryDetail::number);
+  if (query == queries_.end()) {
+    if (!QueryRuns(news) && news.name.empty()) return;  // It has been left out meanwhile.
+    if (queries_.size() == kQueriesKept) {
+      const auto ended = std::ranges::find_if_not(queries_, QueryRuns);
+      queries_.erase(ended != queries_.end() ? ended : queries_.begin());
+      ++left_out_;
+    }
+    const int64_t start_ms = now_ms - std::clamp<int64_t>(news.run_ms, 0, now_ms);
+    query = queries_.insert(queries_.end(), {.number = news.number, .start_ms = start_ms});
+  }
+  if (!news.name.empty()) query->name = Shortened(news.name, kQueryNameBytes);
+  if (!news.text.empty()) query->text = Shortened(news.text, kQueryTextBytes);
+  if (!news.plan.empty()) query->plan = Shortened(news.plan, kQueryPlanBytes);
+  query->state = news.state;
+  query->run_ms = news.run_ms;
+  query->message = Shortened(news.message, kQueryMessageBytes);
+}
+
+void QueryLog::Fill(ProgramDetail* detail) const {
+  detail->queries = queries_;
+  detail->queries_left_out = left_out_;
+}
+
+double QueryLog::Progress() const {
+  if (queries_.empty()) return 0;
+  return 1 - static_cast<double>(std::ranges::count_if(queries_, QueryRuns)) /
+                 static_cast<double>(left_out_ + std::ssize(queries_));
+}
+
+}  // namespace tusk::mapreduce
