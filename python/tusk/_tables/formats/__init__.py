@@ -1,0 +1,45 @@
+"""Reads and writes files as Spark does. base.py says what a format can do; each is loaded at its first use."""
+
+from __future__ import annotations
+
+import importlib
+from collections.abc import Mapping
+from typing import TYPE_CHECKING
+
+from tusk._tables.errors import error, refusal
+
+if TYPE_CHECKING:
+    from tusk._tables.formats.base import Format
+
+_CLASSES = {
+    "avro": "avro_format.AvroFormat",
+    "binaryfile": "text_format.BinaryFileFormat",
+    "csv": "csv_format.CsvFormat",
+    "hive-text": "hive_text_format.HiveTextFormat",
+    "json": "json_format.JsonFormat",
+    "orc": "orc_format.OrcFormat",
+    "parquet": "parquet_format.ParquetFormat",
+    "text": "text_format.TextFormat",
+}
+_ONLY_IN_SPARK = set(
+    "xml jdbc delta iceberg hudi kafka libsvm image hive noop console rate socket memory statestore mongodb mongo "
+    "cassandra excel bigquery snowflake".split()
+)
+
+
+def format_of(name: str, options: Mapping[str, str], settings: Mapping[str, str]) -> Format:
+    """`name` is a short name in any case, or that of one of Spark's packages or classes."""
+    short = name.lower()
+    if short.startswith(("org.apache.spark.", "com.databricks.spark.")):
+        short = next((part for part in reversed(short.split(".")) if part in _CLASSES), short)
+    if short in _CLASSES:
+        module, _, kind = _CLASSES[short].partition(".")
+        lowered = {key.lower(): value for key, value in options.items() if value is not None}
+        return getattr(importlib.import_module(f"{__name__}.{module}"), kind)(lowered, settings)
+    if _ONLY_IN_SPARK.intersection(short.split(".")):
+        raise refusal(f"The data source {name}")
+    raise error(
+        "SparkException",
+        "DATA_SOURCE_NOT_FOUND",
+        f"Failed to find the data source: {name}. Use csv, json, text, parquet, orc, avro or binaryFile.",
+    )

@@ -1,0 +1,95 @@
+"""The options that a program gives to a format, read with Spark's rules and complaints."""
+
+from __future__ import annotations
+
+import codecs
+from collections.abc import Collection, Mapping
+
+from tusk._tables.errors import error, refusal
+
+_CHARSETS = ("iso-8859-1", "us-ascii", "utf-16", "utf-16be", "utf-16le", "utf-32", "utf-8")
+
+
+def bad_option(text: str, condition: str = "") -> Exception:
+    return error("IllegalArgumentException", condition, text)
+
+
+class Options:
+    """Names are given as the manual spells them, and found in any case."""
+
+    def __init__(self, values: Mapping[str, str], settings: Mapping[str, str]) -> None:
+        self._values, self._settings = values, settings
+
+    def get(self, *names: str) -> str | None:
+        """Returns the value of the first of these names that is set."""
+        return next((str(self._values[name.lower()]) for name in names if name.lower() in self._values), None)
+
+    def text(self, name: str, default: str) -> str:
+        value = self.get(name)
+        return default if value is None else value
+
+    def setting(self, key: str, default: str) -> str:
+        return str(self._settings.get(f"spark.sql.{key}", default))
+
+    def is_on(self, key: str, default: bool = False) -> bool:
+        return self.setting(key, str(default)).lower() == "true"
+
+    def flag(self, name: str, default: bool = False) -> bool:
+        value = self.text(name, str(default)).lower()
+        if value not in ("true", "false"):
+            raise bad_option(f"{name} flag can be true or false, not {value!r}.")
+        return value == "true"
+
+    def number(self, name: str, default: float) -> float:
+        try:
+            return float(self.text(name, str(default)))
+        except ValueError:
+            raise bad_option(f"{name} should be a number. Found {self.get(name)!r}.") from None
+
+    def character(self, name: str, default: str) -> str:
+        """An empty value stands for the character 0, which in practice turns the option off."""
+        value = self.text(name, default)
+        if len(value) > 1:
+            raise bad_option(f"{name} cannot be more than one character.")
+        return value or "\0"
+
+    def refuse(self, *names: str) -> None:
+        for name in names:
+            if self.get(name) is not None:
+                raise refusal(f"The option {name}")
+
+    def refuse_other_than(self, name: str, *allowed: str) -> None:
+        if self.text(name, allowed[0]).lower() not in allowed:
+            raise refusal(f"The option {name}={self.get(name)}")
+
+    def line_separator(self) -> str | None:
+        if self.get("lineSep") == "":
+            raise bad_option("'lineSep' cannot be an empty string.")
+        return self.get("lineSep")
+
+    def encoding(self) -> str:
+        """Returns Python's name for the encoding."""
+        name = self.get("encoding", "charset") or "utf-8"
+        if name.lower() in _CHARSETS or self.is_on("legacy.javaCharsets"):
+            try:
+                "".encode(name)
+                return codecs.lookup(name).name
+            except LookupError:
+                raise refusal(f"The encoding {name}") from None
+        raise bad_option(
+            f"The value of parameter(s) `charset` is invalid: expects one of the {', '.join(_CHARSETS)}, "
+            f"but got {name}. Set spark.sql.legacy.javaCharsets to true for others.",
+            "INVALID_PARAMETER_VALUE.CHARSET",
+        )
+
+    def codec(self, name: str, ours: Collection[str], only_in_spark: Collection[str]) -> str:
+        """Checks the name of a compression, and returns it in lower case. No compression is "none"."""
+        name = "none" if name.lower() == "uncompressed" else name.lower()
+        if name in only_in_spark:
+            raise refusal(f"Writing this format with the compression {name}")
+        if name not in ours:
+            raise bad_option(
+                f"The codec {name} is not available. Available codecs are {', '.join(ours)}.",
+                "CODEC_NOT_AVAILABLE.WITH_AVAILABLE_CODECS_SUGGESTION",
+            )
+        return name

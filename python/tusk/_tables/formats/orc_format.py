@@ -1,0 +1,173 @@
+"""ORC, by Arrow's reader and writer.
+
+Spark stores a timestamp as the wall clock of the machine's time zone, and a TIMESTAMP_NTZ as a number with a note.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import os
+import zoneinfo
+from collections.abc import Iterator, Mapping, Sequence
+from datetime import timezone, tzinfo
+from typing import BinaryIO
+
+import pyarrow as pa
+import pyarrow.orc
+from pyspark.sql import types as T
+
+from tusk._tables.errors import refusal
+from tusk._tables.formats import columns, streams, time_patterns, typed_files
+from tusk._tables.formats.base import FileWriter, Format, RunOnSplits, Split
+from tusk._tables.formats.options import Options
+from tusk._tables.formats.time_columns import INSTANT, WALL_CLOCK
+
+_NOTE = b"spark.sql.catalyst.type"
+_CODECS = ("none", "snappy", "zlib", "zstd", "lz4")
+
+
+def _machine_zone() -> tzinfo | None:
+    """Returns None for UTC."""
+    zone = time_patterns.zone_of(os.environ.get("TZ", "").lstrip(":"))
+    if zone is None and os.path.exists("/etc/localtime"):
+        with open("/etc/localtime", "rb") as file:
+            zone = zoneinfo.ZoneInfo.from_file(file)
+    return None if zone is None or zone.utcoffset(None) == timezone.utc.utcoffset(None) else zone
+
+
+def _leaf_type(field: pa.Field) -> T.DataType:
+    note = (field.metadata or {}).get(_NOTE, b"")
+    if note.startswith(b"interval"):
+        raise refusal(f"ORC with the column {field.name} of the type {note.decode(errors='replace')}")
+    if note == b"timestamp_ntz":
+        return T.TimestampNTZType()
+    return T.TimestampType() if pa.types.is_timestamp(field.type) else typed_files.plain_type(field.type)
+
+
+def _stored_field(field: pa.Field) -> pa.Field:
+    kind = field.type
+    if kind == WALL_CLOCK:
+        return field.with_type(pa.int64()).with_metadata({_NOTE: "timestamp_ntz"})
+    if pa.types.is_struct(kind):
+        return field.with_type(pa.struct(list(map(_stored_field, kind))))
+    if pa.types.is_map(kind):
+        return field.with_type(pa.map_(_stored_field(kind.key_field), _stored_field(kind.item_field)))
+    if pa.types.is_list(kind):
+        return field.with_type(pa.list_(_stored_field(kind.value_field)))
+    return field.with_type(WALL_CLOCK) if kind == INSTANT else field
+
+
+class OrcFormat(Format):
+    name = "orc"
+
+    def __init__(self, options: Mapping[str, str], settings: Mapping[str, str]) -> None:
+        super().__init__(options, settings)
+        self._given = Options(self.options, self.settings)
+        self._case_sensitive = self._given.is_on("caseSensitive")
+
+    def is_splittable(self, uri: str) -> bool:
+        return True
+
+    @contextlib.contextmanager
+    def _opened(self, uri: str) -> Iterator[pyarrow.orc.ORCFile]:
+        with streams.opened(uri) as file:
+            try:
+                orc = pyarrow.orc.ORCFile(file)
+            except (pa.ArrowException, OSError) as failure:
+                raise typed_files.not_of_format(uri, "ORC", failure) from None
+            yield orc
+
+    def _schema_of(self, split: Split) -> T.StructType:
+        with self._opened(split.uri) as orc:
+            return T.StructType([T.StructField(f.name, typed_files.spark_type(f, _leaf_type)) for f in orc.schema])
+
+    def infer(self, splits: Sequence[Split], run: RunOnSplits) -> T.StructType:
+        files = [split for split in splits if split.start == 0 and split.file_size]
+        if not self._given.flag("mergeSchema", self._given.is_on("orc.mergeSchema")):
+            return next(filter(None, map(self._schema_of, files)), T.StructType())
+        merge = functools.partial(typed_files.merged_type, case_sensitive=self._case_sensitive)
+        return functools.reduce(merge, run(self._schema_of, files), T.StructType())
+
+    def check_readable(self, schema: T.StructType) -> None:
+        columns.check_types("ORC", schema, columns.SCALARS | columns.NESTED, frozenset({"void", "variant"}))
+
+    def read(self, split: Split, schema: T.StructType, wanted: Sequence[int]) -> Iterator[pa.RecordBatch]:
+        target, zone = columns.arrow_schema(schema, wanted), _machine_zone()
+
+        def convert(array: pa.Array, kind: pa.DataType) -> pa.Array:
+            source = array.type
+            if pa.types.is_date32(source):
+                typed_files.check_calendar(array, split.uri)
+            if pa.types.is_timestamp(source) and kind == INSTANT:
+                micros = array.cast(kind, safe=False)
+                if zone and not source.tz:
+                    return columns.mapped(micros.view(pa.int64()), lambda at: time_patterns.instant_of(at, zone), kind)
+                return micros
+            if (source, kind) == (pa.int64(), WALL_CLOCK):
+                return array.view(kind)
+            is_wider = pa.types.is_integer(source) and pa.types.is_integer(kind) and source.bit_width < kind.bit_width
+            if source != kind and not is_wider and not pa.types.is_decimal(source):
+                raise columns.Mismatch(f"Expected {kind}, found {source}")
+            return typed_files.widened(array, kind)
+
+        if not split.file_size:
+            return
+        with self._opened(split.uri) as orc, typed_files.refusing_mismatches(split.uri):
+            stored = orc.schema.names
+            if all(name.startswith("_col") for name in stored):  # Hive wrote no names, so the positions count.
+                names = [stored[index] if index < len(stored) else None for index in wanted]
+            else:
+                names = typed_files.stored_names(target, stored, self._case_sensitive)
+            chosen = sorted({stored.index(name) for name in names if name is not None}) or [0]
+            for stripe in range(orc.nstripes):
+                # Arrow does not tell where stripes lie, so they are shared out evenly over the file's length.
+                if split.start <= stripe * split.file_size // orc.nstripes < split.start + split.length:
+                    batch = orc.read_stripe(stripe, [stored[index] for index in chosen])
+                    for start in range(0, batch.num_rows, typed_files.BATCH_ROWS):
+                        part = batch.slice(start, typed_files.BATCH_ROWS)
+                        yield typed_files.fitted(part, names, target, self._case_sensitive, convert)
+
+    def _codec(self) -> str:
+        name = self._given.get("compression", "orc.compress") or self._given.setting("orc.compression.codec", "zstd")
+        return self._given.codec(name, _CODECS, ("lzo", "brotli"))
+
+    def check_writable(self, schema: T.StructType) -> None:
+        self.check_readable(schema)
+        self._given.refuse(*(key for key in self.options if key.startswith("orc.") and key != "orc.compress"))
+        self._codec()
+
+    def extension(self) -> str:
+        return ".orc" if self._codec() == "none" else f".{self._codec()}.orc"
+
+    def writer(self, stream: BinaryIO, schema: T.StructType) -> FileWriter:
+        return _Writer(stream, columns.arrow_schema(schema), self._codec())
+
+
+class _Writer:
+    def __init__(self, stream: BinaryIO, schema: pa.Schema, codec: str) -> None:
+        self._stream, self._zone = stream, _machine_zone()
+        self._schema, self._stored = schema, pa.schema(list(map(_stored_field, schema)))
+        self._writer = pyarrow.orc.ORCWriter(
+            stream, compression=codec.replace("none", "uncompressed"), stripe_size=16 << 20
+        )
+        self._writer.write(self._stored.empty_table())
+
+    def _convert(self, array: pa.Array, kind: pa.DataType) -> pa.Array:
+        if array.type == pa.date32():
+            typed_files.check_calendar(array, "ORC")
+        if array.type == INSTANT and (zone := self._zone):
+            micros = array.view(pa.int64())
+            return columns.mapped(
+                micros, lambda at: at + time_patterns.offset_at(at, zone) * time_patterns.SECOND, kind
+            )
+        return array.cast(kind)
+
+    def write(self, batch: pa.RecordBatch) -> None:
+        pairs = zip(columns.normalized(batch, self._schema).columns, self._stored)
+        arrays = [columns.conformed(array, field.type, self._convert) for array, field in pairs]
+        self._writer.write(pa.Table.from_arrays(arrays, schema=self._stored))
+
+    def close(self) -> None:
+        with self._stream:
+            self._writer.close()

@@ -1,0 +1,219 @@
+"""Parquet, by Arrow's reader and writer, with the types that Spark gives to its columns."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from typing import BinaryIO
+
+import pyarrow as pa
+import pyarrow.parquet as pq
+from pyspark.errors import PySparkException
+from pyspark.sql import types as T
+
+from tusk._tables.errors import analysis_error, refusal
+from tusk._tables.formats import columns, streams, typed_files
+from tusk._tables.formats.base import FileWriter, Format, RunOnSplits, Split
+from tusk._tables.formats.options import Options
+
+SCHEMA_KEY = b"org.apache.spark.sql.parquet.row.metadata"
+ROW_GROUP_BYTES = 64 << 20  # In memory, before encoding.
+_TYPES = columns.SCALARS | columns.NESTED | {"void", T.DayTimeIntervalType.typeName()}
+_EXTENSIONS = {"none": "", "snappy": ".snappy", "gzip": ".gz", "zstd": ".zstd", "lz4_raw": ".lz4raw"}
+
+
+class ParquetFormat(Format):
+    name = "parquet"
+
+    def __init__(self, options: Mapping[str, str], settings: Mapping[str, str]) -> None:
+        super().__init__(options, settings)
+        self._given = Options(self.options, self.settings)
+        self._case_sensitive = self._given.is_on("caseSensitive")
+
+    def is_splittable(self, uri: str) -> bool:
+        return True
+
+    @contextlib.contextmanager
+    def _opened(self, uri: str) -> Iterator[pq.ParquetFile]:
+        with streams.opened(uri) as file:
+            try:
+                parquet = pq.ParquetFile(file, coerce_int96_timestamp_unit="us", buffer_size=1 << 20, pre_buffer=False)
+            except (pa.ArrowException, OSError) as failure:
+                raise typed_files.not_of_format(uri, "Parquet", failure) from None
+            yield parquet
+
+    def _schema_of(self, split: Split) -> T.StructType:
+        with self._opened(split.uri) as parquet:
+            stated = (parquet.metadata.metadata or {}).get(SCHEMA_KEY, b"")
+            if found := _stated_schema(stated, split.uri):
+                return found
+            leaves = iter(parquet.schema)
+
+            def leaf_type(field: pa.Field) -> T.DataType:
+                return self._leaf_type(field.type, next(leaves), split.uri)
+
+            return T.StructType(
+                [T.StructField(f.name, typed_files.spark_type(f, leaf_type)) for f in parquet.schema_arrow]
+            )
+
+    def _leaf_type(self, kind: pa.DataType, leaf: pq.ColumnSchema, uri: str) -> T.DataType:
+        if leaf.physical_type == "INT96":
+            return T.TimestampType()
+        if pa.types.is_timestamp(kind) and kind.unit == "ns":
+            if self._given.is_on("legacy.parquet.nanosAsLong"):
+                return T.LongType()
+            raise analysis_error(
+                "PARQUET_TYPE_ILLEGAL",
+                f"Illegal Parquet type: INT64 (TIMESTAMP(NANOS,{str(bool(kind.tz)).lower()})) of {leaf.path} in {uri}. "
+                "Write microseconds, or set spark.sql.legacy.parquet.nanosAsLong to true.",
+            )
+        if pa.types.is_null(kind):
+            return T.IntegerType()
+        found = typed_files.plain_type(kind)
+        if found == T.TimestampNTZType() and not self._given.is_on("parquet.inferTimestampNTZ.enabled", True):
+            return T.TimestampType()
+        is_text = leaf.physical_type == "BYTE_ARRAY" and self._given.is_on("parquet.binaryAsString")
+        return T.StringType() if is_text and found == T.BinaryType() else found
+
+    def infer(self, splits: Sequence[Split], run: RunOnSplits) -> T.StructType:
+        files = [split for split in splits if split.start == 0]
+        if not self._given.flag("mergeSchema", self._given.is_on("parquet.mergeSchema")):
+            return self._schema_of(files[0])
+        merge = functools.partial(typed_files.merged_type, case_sensitive=self._case_sensitive)
+        return functools.reduce(merge, run(self._schema_of, files))
+
+    def check_readable(self, schema: T.StructType) -> None:
+        columns.check_types("Parquet", schema, _TYPES)
+
+    def _has_old_calendar(self, parquet: pq.ParquetFile) -> bool:
+        notes = parquet.metadata.metadata or {}
+        if b"org.apache.spark.version" in notes:
+            return notes[b"org.apache.spark.version"] < b"3" or any(b"spark.legacy" in key for key in notes)
+        modes = (
+            self._given.text(name, self._given.setting(f"parquet.{name}InRead", "CORRECTED"))
+            for name in ("datetimeRebaseMode", "int96RebaseMode")
+        )
+        return any(mode.upper() != "CORRECTED" for mode in modes)
+
+    def is_plain(self, split: Split, schema: T.StructType) -> bool:
+        """Says whether any reader of Arrow gives this file's columns the names, types and values that `read` does."""
+        with self._opened(split.uri) as parquet:
+            stored, target = parquet.schema_arrow, columns.arrow_schema(schema)
+            has_times = any(leaf.logical_type.type in ("DATE", "TIMESTAMP") for leaf in parquet.schema)
+            return (
+                stored.names == target.names
+                and all(_is_same(one.type, other.type) for one, other in zip(stored, target))
+                and all(leaf.physical_type != "INT96" for leaf in parquet.schema)
+                and not (has_times and self._has_old_calendar(parquet))
+            )
+
+    def read(self, split: Split, schema: T.StructType, wanted: Sequence[int]) -> Iterator[pa.RecordBatch]:
+        target = columns.arrow_schema(schema, wanted)
+        with self._opened(split.uri) as parquet:
+            has_old_calendar = self._has_old_calendar(parquet)
+
+            def convert(array: pa.Array, kind: pa.DataType) -> pa.Array:
+                if has_old_calendar:
+                    typed_files.check_calendar(array, split.uri)
+                return typed_files.widened(array, kind)
+
+            try:
+                names = typed_files.stored_names(target, parquet.schema_arrow.names, self._case_sensitive)
+                for batch in _batches(parquet, split, [name for name in dict.fromkeys(names) if name is not None]):
+                    yield typed_files.fitted(batch, names, target, self._case_sensitive, convert)
+            except columns.Mismatch as mismatch:
+                why = f"Data type mismatches when reading Parquet {mismatch}."
+                raise streams.unreadable(split.uri, why, "FAILED_READ_FILE.PARQUET_COLUMN_DATA_TYPE_MISMATCH") from None
+
+    def _codec(self) -> str:
+        name = self._given.get("compression", "parquet.compression")
+        name = name or self._given.setting("parquet.compression.codec", "snappy")
+        return self._given.codec(name, _EXTENSIONS, ("lzo", "lz4", "brotli"))
+
+    def check_writable(self, schema: T.StructType) -> None:
+        columns.check_types("Parquet", schema, _TYPES)
+        known = ("parquet.compression", "parquet.block.size")
+        self._given.refuse(*(key for key in self.options if key.startswith("parquet.") and key not in known))
+        if any(kind == T.StructType() for kind in columns.types_within(schema)):
+            raise analysis_error("EMPTY_SCHEMA_NOT_SUPPORTED_FOR_DATASOURCE", "Parquet cannot hold an empty schema.")
+        if self._given.is_on("parquet.writeLegacyFormat"):
+            raise refusal("spark.sql.parquet.writeLegacyFormat")
+        self._codec()
+
+    def extension(self) -> str:
+        return _EXTENSIONS[self._codec()] + ".parquet"
+
+    def writer(self, stream: BinaryIO, schema: T.StructType) -> FileWriter:
+        group_bytes = min(int(self._given.number("parquet.block.size", ROW_GROUP_BYTES)), ROW_GROUP_BYTES)
+        return _Writer(stream, schema, self._codec().removesuffix("_raw"), group_bytes)
+
+
+def _stated_schema(text: bytes, uri: str) -> T.StructType | None:
+    """Returns the schema that Spark has noted in a footer, or None if there is no valid one."""
+    try:
+        stated = json.loads(text)
+        if '"type": "udt"' not in json.dumps(
+            stated
+        ):  # Parsing such a type would import or unpickle whatever the file names.
+            return T.StructType.fromJson(stated).toNullable()
+    except (KeyError, ValueError, TypeError, PySparkException):
+        return None
+    raise refusal(f"A column of a user-defined type, as in {uri},")
+
+
+def _is_same(one: pa.DataType, other: pa.DataType) -> bool:
+    """Nullability and the names that lists and maps give to their parts do not count."""
+    if not pa.types.is_nested(one) or one.id != other.id:
+        return one == other
+    if pa.types.is_map(one):
+        return _is_same(one.key_type, other.key_type) and _is_same(one.item_type, other.item_type)
+    if pa.types.is_list(one):
+        return _is_same(one.value_type, other.value_type)
+    return one.names == other.names and all(_is_same(a.type, b.type) for a, b in zip(one, other))
+
+
+def _batches(parquet: pq.ParquetFile, split: Split, names: list[str]) -> Iterator[pa.RecordBatch]:
+    # Columns are chosen by number, because Arrow takes a name with a dot for a path into a struct.
+    leaves = [index for index, path in enumerate(parquet.reader.column_paths) if path[0] in names]
+    for index in range(parquet.num_row_groups):
+        group = parquet.metadata.row_group(index)
+        if not group.num_rows or not group.num_columns:
+            continue
+        if not split.start <= group.column(0).data_page_offset < split.start + split.length:
+            continue
+        if leaves:
+            rows = group.num_rows * 4 * streams.BLOCK_BYTES // max(group.total_byte_size, 1)
+            rows = max(1, min(rows, typed_files.BATCH_ROWS))
+            yield from parquet.reader.iter_batches(rows, [index], column_indices=leaves, use_threads=False)
+        else:
+            for start in range(0, group.num_rows, typed_files.BATCH_ROWS):
+                yield columns.batch_of([], pa.schema([]), min(typed_files.BATCH_ROWS, group.num_rows - start))
+
+
+class _Writer:
+    def __init__(self, stream: BinaryIO, schema: T.StructType, codec: str, group_bytes: int) -> None:
+        self._stream, self._schema, self._group_bytes = stream, columns.arrow_schema(schema), group_bytes
+        self._writer = pq.ParquetWriter(
+            stream, self._schema, compression=codec, store_schema=False, store_decimal_as_integer=True
+        )
+        self._writer.add_key_value_metadata({SCHEMA_KEY: schema.toNullable().json()})
+        self._batches: list[pa.RecordBatch] = []
+        self._bytes = 0
+
+    def write(self, batch: pa.RecordBatch) -> None:
+        if batch.num_rows:
+            self._batches.append(columns.normalized(batch, self._schema))
+            self._bytes += self._batches[-1].nbytes + 512 * batch.num_columns  # Even a tiny array costs that much.
+        if self._bytes >= self._group_bytes:
+            self._flush()
+
+    def _flush(self) -> None:
+        if self._batches:
+            self._writer.write_table(pa.Table.from_batches(self._batches))
+        self._batches, self._bytes = [], 0
+
+    def close(self) -> None:
+        with self._stream, self._writer:
+            self._flush()

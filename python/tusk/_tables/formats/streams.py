@@ -1,0 +1,257 @@
+"""The bytes of text files: compression, encodings, and the lines that belong to a split."""
+
+from __future__ import annotations
+
+import bz2
+import codecs
+import contextlib
+import gzip
+import io
+import re
+import zlib
+from collections.abc import Callable, Iterable, Iterator
+from typing import Any, BinaryIO
+
+import numpy as np
+import pyarrow as pa
+
+from tusk._tables.errors import error, refusal
+from tusk._tables.files import file_systems
+from tusk._tables.formats.base import Split
+from tusk._tables.formats.options import Options
+
+FIRST_BLOCK_BYTES = 1 << 16  # Small, because often only a header or the first rows are wanted.
+BLOCK_BYTES = 4 << 20
+MAX_RECORD_BYTES = 128 << 20
+_WRITTEN_EXTENSIONS = {"none": "", "gzip": ".gz", "bzip2": ".bz2", "deflate": ".deflate"}
+_COMPRESSED = (".gz", ".gzip", ".bz2", ".deflate", ".zst", ".zstd", ".snappy", ".lz4")
+
+
+def unreadable(uri: str, why: object, condition: str = "FAILED_READ_FILE.NO_HINT") -> Exception:
+    reason = " ".join(str(why).split())[:400]
+    return error("SparkException", condition, f"Encountered error while reading file {uri}. {reason}")
+
+
+def too_long(uri: str) -> Exception:
+    return refusal(f"A record of more than {MAX_RECORD_BYTES >> 20} MiB, as in {uri},")
+
+
+@contextlib.contextmanager
+def opened(uri: str, *failures: type[Exception]) -> Iterator[BinaryIO]:
+    """Failures of the file and of decoders, also those of the given classes, become errors that name the file."""
+    try:
+        with file_systems.open_file(uri) as file:
+            yield file
+    except FileNotFoundError:
+        raise unreadable(uri, "File does not exist.", "FAILED_READ_FILE.FILE_NOT_EXIST") from None
+    except (OSError, EOFError, UnicodeError, zlib.error, pa.ArrowException, *failures) as failure:
+        raise unreadable(uri, failure) from None
+
+
+def is_compressed(uri: str) -> bool:
+    return uri.endswith(_COMPRESSED)
+
+
+def can_split_lines(uri: str, separator: str | None) -> bool:
+    """Where a separator such as || can overlap itself, only a reader from the start knows where lines begin."""
+    overlaps = separator and any(separator.endswith(separator[:size]) for size in range(1, len(separator)))
+    return not overlaps and not is_compressed(uri)
+
+
+class _Inflated:
+    def __init__(self, file: BinaryIO) -> None:
+        self._file, self._state = file, zlib.decompressobj()
+
+    def read(self, size: int) -> bytes:
+        while True:
+            if self._state.eof:
+                data = self._state.unused_data or self._file.read(BLOCK_BYTES)
+                if not data:
+                    return b""
+                self._state = zlib.decompressobj()
+            else:
+                data = self._state.unconsumed_tail or self._file.read(BLOCK_BYTES)
+            if result := self._state.decompress(data, size):
+                return result
+            if not data and not self._state.eof:
+                raise EOFError("Unexpected end of input stream")
+
+
+def _decompressed(file: Any, uri: str) -> Any:
+    extension = uri.rpartition(".")[2]
+    if extension in ("snappy", "lz4"):
+        raise refusal(f"Reading text with the compression {extension}, as in {uri},")
+    if extension == "deflate":
+        return _Inflated(file)
+    if isinstance(file, io.RawIOBase):
+        file = io.BufferedReader(file, 1 << 20)
+    if extension in ("zst", "zstd"):
+        return pa.CompressedInputStream(file, "zstd")
+    return bz2.BZ2File(file) if extension == "bz2" else gzip.GzipFile(fileobj=file)
+
+
+def record_start(file: BinaryIO, offset: int, separator: bytes | None, split: Split) -> int:
+    """Returns the first position from `offset` on that follows a separator. None stands for LF, CR and CRLF."""
+    if offset <= 0 or offset >= split.file_size:
+        return min(offset, split.file_size)
+    pattern = re.compile(re.escape(separator) if separator else rb"\r\n?|\n")
+    width = len(separator or b"\n")
+    for position in range(max(offset - width, 0), offset + MAX_RECORD_BYTES, FIRST_BLOCK_BYTES):
+        file.seek(position)
+        data = file.read(FIRST_BLOCK_BYTES + width + 1)
+        found = pattern.search(data)
+        if found and found.start() < FIRST_BLOCK_BYTES:
+            return position + found.end()
+        if not data:
+            return split.file_size
+    raise too_long(split.uri)
+
+
+def chunks(split: Split, separator: bytes | None = None) -> Iterator[bytes]:
+    """Gives the decompressed bytes of the split's lines, cut anywhere."""
+    with opened(split.uri) as file:
+        if is_compressed(split.uri):
+            source, left = _decompressed(file, split.uri), 1 << 62 if split.start == 0 and split.file_size else 0
+        else:
+            start = record_start(file, split.start, separator, split)
+            source, left = file, record_start(file, split.start + split.length, separator, split) - start
+            file.seek(start)
+        size = FIRST_BLOCK_BYTES
+        while left > 0 and (data := source.read(min(size, left))):
+            left, size = left - len(data), BLOCK_BYTES
+            yield data
+
+
+def whole_file(split: Split) -> bytes:
+    data = bytearray()
+    for chunk in chunks(split):
+        data += chunk
+        if len(data) > MAX_RECORD_BYTES:
+            raise too_long(split.uri)
+    return bytes(data)
+
+
+def transcoded(pieces: Iterable[bytes], encoding: str) -> Iterator[bytes]:
+    """Gives UTF-8. Without a byte order mark UTF-16 and UTF-32 are big-endian, as in Java."""
+    decoder = None
+    for piece in pieces:
+        if decoder is None:
+            if encoding in ("utf-16", "utf-32") and not piece.startswith("".encode(encoding)):
+                encoding += "-be"
+            decoder = codecs.getincrementaldecoder(encoding)("replace")
+        yield decoder.decode(piece).encode()
+    if decoder:
+        yield decoder.decode(b"", True).encode()
+
+
+def valid_utf8(data: bytes) -> bytes:
+    if data.isascii():
+        return data
+    try:
+        strings_at(data, np.array([0, len(data)])).validate(full=True)
+        return data
+    except pa.ArrowInvalid:
+        return data.decode(errors="replace").encode()
+
+
+def whole_lines(pieces: Iterable[bytes], separator: bytes | None, uri: str) -> Iterator[bytes]:
+    """Cuts anew, so that every block but the last ends with a separator."""
+    rest = b""
+    for piece in pieces:
+        data = rest + piece
+        if separator is None:  # A CR at the very end may be the first half of a CRLF.
+            end = data.rfind(b"\n") + 1 or data.rfind(b"\r", 0, -1) + 1
+        elif len(separator) == 1:
+            end = data.rfind(separator) + 1
+        else:
+            end = len(data) - len(data.split(separator)[-1])
+        rest = data[end:]
+        if len(rest) > MAX_RECORD_BYTES:
+            raise too_long(uri)
+        if end:
+            yield data[:end]
+    if rest:
+        yield rest
+
+
+def line_blocks(split: Split, separator: str | None = None, encoding: str = "utf-8") -> Iterator[bytes]:
+    """Gives valid UTF-8 without a byte order mark. Each line ends with the separator, or without one with LF."""
+    if encoding.startswith(("utf-16", "utf-32")):
+        raise refusal(f"Reading the encoding {encoding} without multiLine")
+    raw_separator = separator.encode(encoding, "replace") if separator else None
+    ending = (separator or "\n").encode()
+    for index, block in enumerate(whole_lines(chunks(split, raw_separator), raw_separator, split.uri)):
+        if index == 0 and split.start == 0:
+            block = block.removeprefix(codecs.BOM_UTF8)
+        block = valid_utf8(block) if encoding == "utf-8" else block.decode(encoding, "replace").encode()
+        if separator is None and b"\r" in block:
+            block = block.replace(b"\r\n", b"\n").replace(b"\r", b"\n")
+        if block:
+            is_ended = block.endswith(ending) if len(ending) == 1 else not block.split(ending)[-1]
+            yield block if is_ended else block + ending
+
+
+def strings_at(data: bytes, offsets: np.ndarray) -> pa.Array:
+    return pa.StringArray.from_buffers(len(offsets) - 1, pa.py_buffer(offsets.astype(np.int32)), pa.py_buffer(data))
+
+
+def line_offsets(block: bytes) -> np.ndarray:
+    """Returns 0 and the position after each LF."""
+    return np.concatenate(([0], np.flatnonzero(np.frombuffer(block, np.uint8) == 10) + 1))
+
+
+def joined_bytes(strings: pa.Array) -> bytes:
+    """Returns the values of an array without nulls, one after the other."""
+    if not len(strings):
+        return b""
+    _, offsets, data = strings.buffers()
+    bounds = np.frombuffer(offsets, np.int32, len(strings) + 1, 4 * strings.offset)
+    return data[int(bounds[0]) : int(bounds[-1])].to_pybytes()
+
+
+def _text_codec(options: Options) -> str:
+    name = options.get("compression", "codec") or "none"
+    name = name.removeprefix("org.apache.hadoop.io.compress.").removesuffix("Codec")
+    return options.codec(name, _WRITTEN_EXTENSIONS, ("snappy", "lz4"))
+
+
+def compression_extension(options: Options) -> str:
+    return _WRITTEN_EXTENSIONS[_text_codec(options)]
+
+
+class TextWriter:
+    """Encodes and compresses `header`, and the lines with their ends that `lines_of` makes of each batch."""
+
+    def __init__(
+        self,
+        stream: BinaryIO,
+        options: Options,
+        lines_of: Callable[[pa.RecordBatch], pa.Array],
+        encoding: str = "utf-8",
+        header: bytes = b"",
+    ) -> None:
+        self._stream, self._lines_of = stream, lines_of
+        self._mark = codecs.BOM_UTF16_BE if encoding == "utf-16" else b""
+        self._encoding = f"{encoding}-be" if encoding in ("utf-16", "utf-32") else encoding
+        codec = _text_codec(options)
+        self._compressor: Any = None
+        if codec != "none":
+            self._compressor = (
+                bz2.BZ2Compressor() if codec == "bzip2" else zlib.compressobj(wbits=31 if codec == "gzip" else 15)
+            )
+        self._put(header)
+
+    def _put(self, data: bytes) -> None:
+        if data and self._encoding != "utf-8":
+            data, self._mark = self._mark + data.decode().encode(self._encoding, "replace"), b""
+        self._stream.write(self._compressor.compress(data) if self._compressor else data)
+
+    def write(self, batch: pa.RecordBatch) -> None:
+        step = max(1, batch.num_rows * BLOCK_BYTES // max(batch.nbytes, 1))
+        for start in range(0, batch.num_rows, step):
+            self._put(joined_bytes(self._lines_of(batch.slice(start, step))))
+
+    def close(self) -> None:
+        with self._stream:
+            if self._compressor:
+                self._stream.write(self._compressor.flush())
