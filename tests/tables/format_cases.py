@@ -7,7 +7,8 @@ import zlib
 ZONE = "America/Los_Angeles"
 HEAD = {"header": "true", "inferSchema": "true"}
 ODD_VALUES = [
-    *"1e3 1e0 1. .5 1.5d 0x1p3 0x1f +5 -0 007 2147483648 99999999999999999999 1,000 1.005 NaN Inf inf -Inf TRUE".split(),
+    *"1e3 1e0 1. .5 1.5d 0x1p3 0x1f +5 -0 007 2147483648 99999999999999999999".split(),
+    *"1,000 1.005 NaN Inf inf -Inf TRUE".split(),
     *"2020 2020-01 2020-1-2 2020-01-02 2020-01-02T 2020-01-02T03 2020-02-30 1/2/2020 1500-01-01 25:00".split(),
     *"2020-01-02T03:04:05Z 2020-01-02T03:04:05.1234567+0530 2020-03-08T02:30:00 2020-11-01T01:30:00".split(),
     *"2050-07-01T00:00:00 1800-01-01T00:00:00 2020-01-02T24:00:00 2020-01-02T03:04Z 2020-01-02T03:04:05.".split(),
@@ -79,7 +80,8 @@ READS = {
     ),
     "csv widening": read(
         "csv",
-        b"1,1,1,2020-01-02,2020-01-02,true,1,\n3000000000,99999999999999999999,1.5,2020-01-02 03:04:05,2021,1,2020-01-02,\n",
+        b"1,1,1,2020-01-02,2020-01-02,true,1,\n"
+        b"3000000000,99999999999999999999,1.5,2020-01-02 03:04:05,2021,1,2020-01-02,\n",
         {"inferSchema": "true"},
     ),
     "csv no dates": read("csv", b"2020-01-02\n", {"inferSchema": "true", "preferDate": "false", "timeZone": "+05:30"}),
@@ -123,9 +125,11 @@ READS = {
     "json typed": read(
         "json",
         b'{"m":{"k":1,"l":null},"d":"2020-01-02","t":"2020-01-02T03:04:05Z","c":1.005,"b":"YWI=","f":"NaN","y":200}\n'
-        b'{"d":"180","t":5,"c":"1,000","b":"YWI","f":"1.5","y":1.0,"a":[1,"x"],"s":{"p":"x","q":1}}\n{"d":"","a":[null]}\n',
+        b'{"d":"180","t":5,"c":"1,000","b":"YWI","f":"1.5","y":1.0,"a":[1,"x"],"s":{"p":"x","q":1}}\n'
+        b'{"d":"","a":[null]}\n',
         {},
-        "m map<string,int>,d date,t timestamp,c decimal(8,2),b binary,f float,y byte,a array<int>,s struct<p:int,q:int>",
+        "m map<string,int>,d date,t timestamp,c decimal(8,2),b binary,f float,y byte,"
+        "a array<int>,s struct<p:int,q:int>",
     ),
     "json bad map": read("json", b'{"m":{"k":"x","l":1},"z":1}\n', {}, "m map<string,int>,z int"),
     "json bad elements": read(

@@ -303,7 +303,7 @@ class FormatsTest(unittest.TestCase):
 
     def test_damaged_files_give_rows_or_one_line(self):
         schema, table = self.sample(FLAT)
-        for name, options in [(name, {}) for name in ("csv", "json", "parquet", "avro")] + [
+        for name, options in [(name, {}) for name in ("csv", "json", "parquet", "orc", "avro")] + [
             ("csv", {"multiLine": "true", "inferSchema": "true"}),
             ("json", {"multiLine": "true", "compression": "gzip"}),
         ]:

@@ -195,7 +195,7 @@ class AvroFormat(Format):
     def read(self, split: Split, schema: T.StructType, wanted: Sequence[int]) -> Iterator[pa.RecordBatch]:
         target, case_sensitive = columns.arrow_schema(schema, wanted), self._given.is_on("caseSensitive")
         with typed_files.refusing_mismatches(split.uri), streams.opened(split.uri, *_FAILURES) as raw:
-            file: Any = io.BufferedReader(raw, 1 << 20) if isinstance(raw, io.RawIOBase) else raw
+            file = streams.buffered(raw)
             header = _Header(file, split.uri)
             names = typed_files.stored_names(target, header.row_type.names, case_sensitive)
             stored = pa.schema([field for field in header.row_type if field.name in names])

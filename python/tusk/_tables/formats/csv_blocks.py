@@ -195,6 +195,10 @@ class CsvBlocks:
             with contextlib.suppress(pa.ArrowInvalid):  # A record has another number of fields.
                 return self._by_arrow(data, width, wanted), np.ones(len(records), bool)
         is_regular = self._are_regular(records, f"{{{width - 1}}}" if width <= 1000 else "*")
+        if has_stand_in or tokenizer.trims_left:  # The tokenizer knows what an empty last field after quotes is.
+            quote, delimiter = (rf"\x{ord(letter):02x}" for letter in (tokenizer.quote, self._delimiter))
+            ends_empty = pc.match_substring_regex(records, rf"{quote}{delimiter}[{delimiter}\x00-\x20]*\n$")
+            is_regular = pc.and_not(is_regular, ends_empty)
         if is_regular.false_count:
             data = streams.joined_bytes(records.filter(is_regular))
         try:

@@ -58,17 +58,24 @@ class Tokenizer:
         An empty field is None, unless it is in quotes.
         """
         fields: list[str | None] = []
+        last_empty = None  # What an empty field at the input's end is; after some quoted fields Spark makes it "".
         while True:
+            begin = at
             if self.trims_left:
                 at = self._matched(self._blanks.match(text, at)).end()
             if text.startswith(self.quote, at):
-                value, at = self._quoted(text, at + 1)
+                start, (value, at) = at, self._quoted(text, at + 1)
                 fields.append(value)
+                is_simple = len(self.delimiter) == 1 and text[start:at] == self.quote + value + self.quote
+                last_empty = None if is_simple else ""
+            elif at == len(text) and (at > begin or len(self.delimiter) > 1):
+                fields.append(last_empty)
             else:
                 start, at = at, self._end_of_field(text, at)
                 # With a delimiter of several characters, Spark's parser repeats a quote that ends the input.
                 repeats = len(self.delimiter) > 1 and at == len(text) and text.endswith(self.quote, start)
                 fields.append(self._trimmed(text[start:at] + self.quote * repeats) or None)
+                last_empty = last_empty if at == start else None
             if at >= len(text) or text[at] == "\n":
                 return fields, at
             at += len(self.delimiter)
@@ -90,6 +97,8 @@ class Tokenizer:
                     return value, after
                 if self._handling not in _HANDLINGS[:2]:
                     raise refusal(f"unescapedQuoteHandling={self._handling} for the quote in {text[:at + 1][-40:]!r}")
+                if after > at and len(self.delimiter) > 1:
+                    raise refusal(f"With a delimiter of several characters, the stray quote in {text[:after][-40:]!r}")
                 if self._handling == "STOP_AT_DELIMITER":  # The field is taken as it stands, up to the next delimiter.
                     end = self._end_of_field(text, after + 1)
                     # At the end of the input Spark's parser repeats a quote that follows blanks and another character.

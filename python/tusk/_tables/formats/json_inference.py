@@ -87,7 +87,7 @@ class Inference:
     def type_of(self, shape: Any) -> Any:
         """Returns None for a shape that has no column: an object without fields, or on request only nulls."""
         if isinstance(shape, dict):
-            names = sorted(filter(None, shape), key=lambda name: name.encode("utf-16-be"))
+            names = sorted((name for name in shape if name), key=lambda name: name.encode("utf-16-be"))
             fields = [T.StructField(name, kind) for name in names if (kind := self.type_of(shape[name])) is not None]
             return T.StructType(fields) if fields else None
         if isinstance(shape, list):

@@ -35,7 +35,8 @@ def _text(value: Any) -> str:
 
 def _bytes(value: Any) -> bytes | None:
     with contextlib.suppress(ValueError):
-        return base64.b64decode("".join(value.split()), validate=True) if type(value) is str else None
+        if type(value) is str:
+            return base64.b64decode("".join(value.split()), validate=True)
     return None
 
 
@@ -80,7 +81,9 @@ class JsonRows:
             return lambda value: parse(value) if isinstance(value, str) else None
         if pa.types.is_boolean(kind):
             return lambda value: value if isinstance(value, bool) else None
-        return _text if kind == pa.string() else _bytes if kind == pa.binary() else lambda value: None
+        if kind == pa.string():
+            return _text
+        return _bytes if kind == pa.binary() else lambda value: None
 
     def _struct(self, converters: dict[str, Converter]) -> Converter:
         def convert(value: Any) -> dict | None:

@@ -76,7 +76,12 @@ class OrcFormat(Format):
                 orc = pyarrow.orc.ORCFile(file)
             except (pa.ArrowException, OSError) as failure:
                 raise typed_files.not_of_format(uri, "ORC", failure) from None
-            yield orc
+            try:
+                yield orc
+            except pa.ArrowException as failure:
+                if "out of range for nanosecond" not in str(failure):
+                    raise
+                raise refusal(f"Reading a timestamp before 1678 or after 2261 from ORC, as in {uri},") from None
 
     def _schema_of(self, split: Split) -> T.StructType:
         with self._opened(split.uri) as orc:

@@ -77,14 +77,18 @@ class _Inflated:
                 raise EOFError("Unexpected end of input stream")
 
 
+def buffered(file: Any) -> Any:
+    """Is for readers that take a few bytes at a time, because in the DFS each read is a request."""
+    return io.BufferedReader(file, 1 << 20) if isinstance(file, io.RawIOBase) else file
+
+
 def _decompressed(file: Any, uri: str) -> Any:
     extension = uri.rpartition(".")[2]
     if extension in ("snappy", "lz4"):
         raise refusal(f"Reading text with the compression {extension}, as in {uri},")
     if extension == "deflate":
         return _Inflated(file)
-    if isinstance(file, io.RawIOBase):
-        file = io.BufferedReader(file, 1 << 20)
+    file = buffered(file)
     if extension in ("zst", "zstd"):
         return pa.CompressedInputStream(file, "zstd")
     return bz2.BZ2File(file) if extension == "bz2" else gzip.GzipFile(fileobj=file)

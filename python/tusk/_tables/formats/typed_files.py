@@ -88,9 +88,11 @@ def widened(array: pa.Array, kind: pa.DataType) -> pa.Array:
     if types.is_duration(source):
         array, source = array.view(pa.int64()), pa.int64()
     if source in _TEXTS + _BYTES or types.is_fixed_size_binary(source):
-        if kind == pa.string() and source not in _TEXTS:
+        if kind == pa.string():  # Readers do not check that strings are UTF-8, and the cast from bytes does.
+            with contextlib.suppress(pa.ArrowInvalid):
+                return array.cast(pa.binary()).cast(kind)
             return columns.mapped(array.cast(pa.binary()), lambda data: data.decode(errors="replace"), kind)
-        fits = kind in (pa.string(), pa.binary())
+        fits = kind == pa.binary()
     elif types.is_integer(source):
         is_long = source.bit_width == 64 or source == pa.uint32()
         if types.is_decimal(kind):
@@ -102,6 +104,7 @@ def widened(array: pa.Array, kind: pa.DataType) -> pa.Array:
         else:
             fits = False
     elif types.is_decimal(source) and types.is_decimal(kind):
+        array.validate(full=True)  # A damaged file may have more digits than its type allows.
         fits = 0 <= kind.scale - source.scale <= kind.precision - source.precision
     elif types.is_timestamp(source):
         if types.is_timestamp(kind) or kind == pa.int64():
