@@ -1,0 +1,94 @@
+"""What a DataFrame or a part of a query is after analysis: a plan, and the columns of it that have names."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from functools import cached_property
+from typing import Any, NamedTuple
+
+from pyspark.sql.types import StructField, StructType
+
+from tusk._tables.plan import nodes
+from tusk._tables.plan.data_types import INT, LONG, STRING
+from tusk._tables.plan.expressions import Expr, SortKey, column_for, new_column
+from tusk._tables.plan.sources import Source
+
+
+class Field(NamedTuple):
+    name: str
+    column: Expr
+    qualifier: tuple[str, ...] = ()
+    metadata: dict[str, Any] | None = None
+    origin: int = 0  # After a Renumber, the number that the column had at first.
+    side: Frame | None = None  # Where a join has the same column twice, the input that this one came from.
+
+    @property
+    def identity(self) -> int:
+        return self.origin or self.column.value
+
+    def nullable(self) -> Field:
+        return self._replace(column=self.column.but(nullable=True))
+
+
+class Frame:
+    """`hidden` are columns that a filter or a sort can still name, though a select has left them out."""
+
+    def __init__(self, node: nodes.Node, fields: Iterable[Field], parents: Sequence[Frame] = (), hidden: Iterable[Field] = ()):
+        self.node, self.fields, self.parents, self.hidden = node, list(fields), parents, list(hidden)
+
+    @staticmethod
+    def of(source: Source, schema: StructType | None = None) -> Frame:
+        schema = source.schema if schema is None else schema
+        outputs = [new_column(field.dataType, field.nullable, field.name) for field in schema]
+        places = new_column(LONG, False, "position"), new_column(INT, False, "partition"), new_column(STRING, False, "file")
+        fields = (Field(field.name, column, (), field.metadata) for field, column in zip(schema, outputs))
+        return Frame(nodes.Scan(source, outputs, *places), fields)
+
+    @property
+    def columns(self) -> list[Expr]:
+        return [field.column for field in self.fields]
+
+    @property
+    def names(self) -> list[str]:
+        return [field.name for field in self.fields]
+
+    @cached_property
+    def schema(self) -> StructType:
+        return StructType([StructField(f.name, f.column.type, f.column.nullable, f.metadata) for f in self.fields])
+
+    def over(self, node: nodes.Node) -> Frame:
+        return Frame(node, self.fields, [self], self.hidden)
+
+    def showing(self, fields: Iterable[Field], node: nodes.Node | None = None) -> Frame:
+        fields = list(fields)
+        shown = {(field.name, field.column.value) for field in fields}
+        hidden = [field for field in self.fields if (field.name, field.column.value) not in shown]
+        return Frame(node or self.node, fields, [self], [*hidden, *self.hidden])
+
+    def aliased(self, *qualifier: str) -> Frame:
+        return Frame(self.node, (field._replace(qualifier=qualifier) for field in self.fields), [self])
+
+    def renamed(self, names: Sequence[str]) -> Frame:
+        fields = (f._replace(name=name, column=f.column.but(label=name), qualifier=()) for f, name in zip(self.fields, names))
+        return self.showing(fields)
+
+    def renumbered(self) -> Frame:
+        layout = self.node.layout
+        new = {column.value: (column_for(column), column) for column in [*self.columns, *layout.columns()]}
+
+        def keys(old: Sequence[SortKey]) -> tuple[SortKey, ...]:
+            return tuple(key._replace(expr=new[key.expr.value][0]) for key in old)
+
+        partition = layout.partition and new[layout.partition.value][0]
+        layout = layout._replace(order=keys(layout.order), partition=partition, sorted_within=keys(layout.sorted_within))
+        fields = (f._replace(column=new[f.column.value][0].but(label=f.name), origin=f.identity) for f in self.fields)
+        return Frame(nodes.Renumber(self.node, list(new.values()), layout), fields, [self])
+
+    def distance_to(self, ancestor: Frame) -> int | None:
+        level, seen, distance = [self], set(), 0
+        while level:
+            if any(frame is ancestor for frame in level):
+                return distance
+            seen.update(map(id, level))
+            level, distance = list({id(p): p for frame in level for p in frame.parents if id(p) not in seen}.values()), distance + 1
+        return None

@@ -1,0 +1,291 @@
+"""Gives expressions their columns, types and labels."""
+
+from __future__ import annotations
+
+import copy
+import inspect
+import re
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+from pyspark.sql import types as T
+from pyspark.sql.connect.types import proto_schema_to_pyspark_data_type
+from pyspark.util import PythonEvalType
+
+from tusk._tables import functions
+from tusk._tables.analysis.frames import Field, Frame
+from tusk._tables.analysis.scope import Scope
+from tusk._tables.errors import analysis_error, quoted, refusal
+from tusk._tables.functions.casts import with_implicit_casts
+from tusk._tables.functions.labels import call_label
+from tusk._tables.functions.registry import FUNCTIONS, Call
+from tusk._tables.plan import data_types as D
+from tusk._tables.plan.expressions import Expr, PythonFunction, SortKey, case, field_of, literal, new_number, test, window
+from tusk._tables.syntax import tree
+from tusk._tables.syntax.tree import Function, Name, Syntax
+
+_WITHOUT_PARENTHESES = {"current_date", "current_timestamp", "current_user", "user", "session_user", "grouping__id"}
+_AGGREGATE_UDFS = {value for name, value in vars(PythonEvalType).items() if "GROUPED_AGG" in name}
+_SELF_LABELLED = {"typed-literal", "array-literal", "window"}
+
+
+class Resolver:
+    """`plan_subquery` makes a Frame of a subquery, given the scope around it."""
+
+    def __init__(self, scope: Scope, plan_subquery: Callable[[Any, Scope], Frame] | None = None, parameters: Mapping[Any, Syntax] | None = None):
+        self.scope, self.session, self.plan_subquery = scope, scope.session, plan_subquery
+        self.parameters = parameters or {}
+        self.windows: Mapping[str, tree.Window] = {}
+        self._variables: dict[str, Expr] = {}
+        self._prefer, self._in_template = -1, False
+
+    def but(self, **changes: Any) -> Resolver:
+        changed = copy.copy(self)
+        vars(changed).update(changes)
+        return changed
+
+    def within(self, frame: Frame | None, *levels: Sequence[Field]) -> Resolver:
+        return self.but(scope=Scope(self.session, frame, *levels, outer=self.scope.outer))
+
+    def with_arguments(self, args: Sequence[Expr]) -> Resolver:
+        return self.but(parameters={str(at): tree.resolved(arg) for at, arg in enumerate(args)}, _in_template=True)
+
+    def resolve(self, item: Syntax) -> Expr:
+        return getattr(self, f"_{item.kind}")(item)
+
+    def call(self, name: str, *args: Expr) -> Expr:
+        return self.resolve(tree.call(name, *map(tree.resolved, args)))
+
+    def cast(self, expr: Expr, kind: T.DataType, or_null: bool = False) -> Expr:
+        return Call(self, Function("cast"), [expr]).cast(expr, kind, or_null)
+
+    def sql(self, template: str, *args: Expr) -> Expr:
+        return Call(self, Function("sql"), args).sql(template)
+
+    def condition(self, item: Syntax) -> Expr:
+        found = self.resolve(item)
+        if found.type not in (D.BOOLEAN, D.NULL):
+            text = f'The condition "{found.label}" is a {D.sql_name(found.type)}, and no boolean.'
+            raise analysis_error("DATATYPE_MISMATCH.FILTER_NOT_BOOLEAN", text)
+        return self.cast(found, D.BOOLEAN)
+
+    def sort_key(self, item: Syntax) -> SortKey:
+        item = tree.as_sort_key(item)
+        return SortKey(self.resolve(item.args[0]), *item.value)
+
+    def constant(self, expr: Expr) -> Any:
+        if expr.kind == "literal":
+            return expr.value
+        if expr.columns or "aggregate" in expr.kinds:
+            raise refusal(f"{expr.label} in the place of a constant")
+        return self.session.executor.evaluate(expr)
+
+    def expanded(self, items: Sequence[Syntax]) -> list[Syntax]:
+        """Replaces each star and pattern by its columns."""
+        found: list[Syntax] = []
+        for item in items:
+            if item.kind == "regex":
+                fields = [f for f in self.scope.levels[0] if re.fullmatch(item.value, f.name, re.IGNORECASE)]
+            elif item.kind != "star":
+                found.append(item)
+                continue
+            elif not (fields := self.scope.starred(item.value)) and item.value.parts:
+                struct = self.resolve(Syntax("name", item.value))
+                if not isinstance(struct.type, T.StructType):
+                    raise analysis_error("CANNOT_RESOLVE_STAR_EXPAND", f"{quoted(*item.value.parts)} is no table or struct.")
+                found += [tree.alias(tree.resolved(field_of(struct, at)), name) for at, name in enumerate(struct.type.names)]
+            left_out = [self.scope.field(each.value).column for each in item.args]
+            found += [tree.resolved(_named(field, field.name)) for field in fields if field.column not in left_out]
+        return found
+
+    def lambda_of(self, body: Any, *kinds: T.DataType) -> Expr:
+        variables = tuple(Expr("variable", new_number(), (), kind, label="namedlambdavariable()") for kind in kinds)
+        found = body(*variables)
+        return Expr("lambda", variables, [found], found.type, label=f"lambdafunction({found.label}{', namedlambdavariable()' * len(kinds)})")
+
+    def _resolved(self, item: Syntax) -> Expr:
+        return item.value
+
+    def _parameter(self, item: Syntax) -> Expr:
+        if item.value not in self.parameters:
+            raise analysis_error("UNBOUND_SQL_PARAMETER", f"The parameter {item.value} has no value: give one in `args`.")
+        return self.resolve(self.parameters[item.value])
+
+    def _name(self, item: Syntax) -> Expr:
+        name: Name = item.value
+        if name.frame is None and name.parts[0].lower() in self._variables:
+            found, count = self._variables[name.parts[0].lower()], 1
+        elif match := self.scope.find(name, self._prefer):
+            found, count = _named(match[0], name.parts[match[1] - 1]), match[1]
+        elif len(name.parts) == 1 and name.parts[0].lower() in _WITHOUT_PARENTHESES:
+            return self.call(name.parts[0].replace("__", "_"))
+        else:
+            raise self.scope.unresolved(name)
+        for part in name.parts[count:]:
+            found = self._extracted(found, literal(part)).but(given_name=part)
+        return found
+
+    def _extract(self, item: Syntax) -> Expr:
+        return self._extracted(*map(self.resolve, item.args))
+
+    def _extracted(self, holder: Expr, key: Expr) -> Expr:
+        kind, label = holder.type, f"{holder.label}[{key.label}]"
+        if isinstance(kind, T.StructType):
+            places = [at for at, name in enumerate(kind.names) if self.scope.equal([name], [str(key.value)])]
+            if not places:
+                raise analysis_error("FIELD_NOT_FOUND", f"No such struct field {quoted(key.label)} in {', '.join(map(quoted, kind.names))}.")
+            found, label = field_of(holder, places[0]), f"{holder.label}.{key.value}"
+        elif isinstance(kind, T.ArrayType) and key.type == D.STRING and isinstance(kind.elementType, T.StructType):
+            found, label = self.sql("transform($0, each -> each[$1])", holder, key), f"{holder.label}.{key.value}"
+        elif isinstance(kind, T.ArrayType):
+            found = self.sql("element_at($0, if($1 < 0, 2147483647, $1::int + 1))", holder, key)
+        elif isinstance(kind, T.MapType):
+            found = self.call("try_element_at", holder, key)
+        else:
+            raise analysis_error("INVALID_EXTRACT_BASE_FIELD_TYPE", f'"{holder.label}" is a {D.sql_name(kind)}, and has no parts.')
+        return _fresh(found, label)
+
+    def _update(self, item: Syntax) -> Expr:
+        def updated(struct: Expr, path: Sequence[str]) -> Expr:
+            fields = {name: field_of(struct, at) for at, name in enumerate(struct.type.names)}
+            name = next((each for each in fields if self.scope.equal([each], path[:1])), path[0])
+            if len(path) > 1 or value:
+                fields[name] = updated(self._extracted(struct, literal(name)), path[1:]) if len(path) > 1 else value[0]
+            else:
+                fields.pop(name, None)
+            return case(test("isnotnull", struct), functions.collections.struct_of(list(fields), list(fields.values())))
+
+        struct, *value = map(self.resolve, item.args)
+        return _fresh(updated(struct, item.value), f"update_fields({struct.label}, {f'WithField({value[0].label})' if value else 'dropfield()'})")
+
+    def _cast(self, item: Syntax) -> Expr:
+        (kind, or_null), value = item.value, self.resolve(item.args[0])
+        label = f"{'TRY_' * or_null}CAST({value.label} AS {D.sql_name(kind)})"
+        return _fresh(self.cast(value, kind, or_null), label).but(cast_of=getattr(value, "given_name", "") or getattr(value, "cast_of", ""))
+
+    def _alias(self, item: Syntax) -> Expr:
+        found, name = self.resolve(item.args[0]), item.value[0][0]
+        return found.but(label=f"{found.label} AS {name}", given_name=name)
+
+    def _sort(self, item: Syntax) -> Expr:
+        raise analysis_error("UNSUPPORTED_EXPR_FOR_OPERATOR", "asc() and desc() belong in orderBy, and nowhere else.")
+
+    def _star(self, item: Syntax) -> Expr:
+        raise analysis_error("INVALID_USAGE_OF_STAR_OR_REGEX", "A star or a pattern of columns cannot stand here.")
+
+    _regex = _star
+
+    def _keyword(self, item: Syntax) -> Expr:
+        raise refusal(f"The named argument {item.value}")
+
+    def _lambda(self, item: Syntax) -> Any:
+        def body(*variables: Expr) -> Expr:
+            known = {**self._variables, **dict(zip(map(str.lower, item.value), variables))}
+            return self.but(_variables=known).resolve(item.args[0])
+
+        return lambda *kinds: self.lambda_of(body, *kinds[: len(item.value)])
+
+    def _python(self, item: Syntax) -> Expr:
+        message, items = item.value, self.expanded(item.args)
+        if not message.HasField("python_udf"):
+            raise refusal("A function in Java")
+        args = [self.resolve(each.args[0] if each.kind == "keyword" else each) for each in items]
+        kind = proto_schema_to_pyspark_data_type(message.python_udf.output_type)
+        if any(D.contains(each, T.UserDefinedType) for each in [kind, *(arg.type for arg in args)]):
+            raise refusal("A UDF of a user-defined type")
+        function = PythonFunction(message.SerializeToString(), tuple(each.value for each in items if each.kind == "keyword"))
+        label = f"{message.function_name}({', '.join(arg.label for arg in args)})"
+        if message.python_udf.eval_type in _AGGREGATE_UDFS:
+            return Expr("aggregate", function, args, kind, label=label)
+        return Expr("python" if message.deterministic else "volatile", function, args, kind, label=label)
+
+    def _call(self, item: Syntax) -> Expr:
+        function: Function = item.value
+        name = function.name.lower()
+        if not self._in_template and name in self.session.functions:
+            return self._python(Syntax("python", self.session.functions[name], item.args))
+        if name == "count" and not function.distinct and [arg.kind for arg in item.args] == ["star"]:
+            args = [literal(1)]
+        elif name in ("==", "=", "<=>") and all(arg.kind == "name" for arg in item.args):  # As in df.a == df.a.
+            args = [self.but(_prefer=side).resolve(arg) for side, arg in enumerate(item.args)]
+        else:
+            args = [self.resolve(arg) for arg in self.expanded(item.args)]
+        if name.startswith("sail_") and self._in_template:
+            return self.session.signatures.call(name[5:], args)
+        use = Call(self, function, args, [self.sort_key(key) for key in function.within_group])
+        with_implicit_casts(use)
+        try:
+            found = FUNCTIONS[name](use) if name in FUNCTIONS else self.session.signatures.passed_on(use)
+        except (IndexError, ValueError) as why:
+            if type(why) not in (IndexError, ValueError) or inspect.trace()[-1].frame.f_globals["__name__"].count(".functions.") == 0:
+                raise
+            raise analysis_error("WRONG_NUM_ARGS", f"{quoted(name)} does not take {len(args)} arguments.") from None
+        if self._in_template or name in _SELF_LABELLED or name == "from_json" and found.label:
+            return found
+        label = call_label(name, [new if callable(old) else old for old, new in zip(args, use.args)], function.distinct)
+        if function.where is not None:
+            condition = self.condition(function.where)
+            found, label = found.rewritten(lambda part: _filtered(part, condition)), f"{label} FILTER (WHERE {condition.label})"
+        return _fresh(found, label)
+
+    def _window(self, item: Syntax) -> Expr:
+        spec = self.windows.get(item.value.lower()) if isinstance(item.value, str) else item.value
+        if spec is None:
+            raise analysis_error("MISSING_WINDOW_SPECIFICATION", f"The window {item.value} is not defined.")
+        function, keys, order = self.resolve(item.args[0]), [*map(self.resolve, spec.keys)], [*map(self.sort_key, spec.order)]
+        ranks = "ranking" in function.kinds and not function.label.startswith("nth_value")
+        if ranks and not order:
+            raise analysis_error("", f"Window function {function.label} requires window to be ordered, please add ORDER BY clause.")
+        rows, *ends = spec.frame or (ranks or not order, None, 0 if order else None)
+        ends = [self.resolve(end) if isinstance(end, Syntax) else end for end in ends]
+        if offset := re.match(r"(lag|lead)\(", function.label):
+            ends = [literal(next(function.parts("ranking")).args[1].value * (-1 if offset[1] == "lag" else 1))] * 2
+        frame = None if ranks else (rows, *(self._bound(end, None if rows else order[0].expr.type) for end in ends))
+        sorted_keys = [key for key in order if not key.expr.is_constant] or order[:1]
+        found = function.rewritten(lambda part: window(part, keys, sorted_keys, frame) if part.kind in ("aggregate", "ranking") else None)
+        if "window" not in found.kinds:
+            raise analysis_error("UNSUPPORTED_EXPR_FOR_WINDOW", f'"{function.label}" is no function for a window.')
+        return _fresh(found, f"{function.label} OVER ({_window_label(keys, order, rows, ends)})")
+
+    def _bound(self, end: Any, key_type: T.DataType | None) -> Any:
+        if not isinstance(end, Expr):
+            return end
+        if key_type == D.DATE and isinstance(end.type, T.IntegralType):
+            return literal(self.constant(end) * 86_400_000_000, D.DAY_TIME)
+        end = self.cast(end, key_type) if isinstance(key_type, T.NumericType) else end
+        return literal(value, end.type) if (value := self.constant(end)) != 0 else 0
+
+    def _subquery(self, item: Syntax) -> Expr:
+        from tusk._tables.analysis.subqueries import subquery
+
+        kind, query = item.value
+        if kind == "table" or self.plan_subquery is None:
+            raise refusal("A subquery in this place")
+        return subquery(self, kind, lambda: self.plan_subquery(query, self.scope), [*map(self.resolve, item.args)])  # type: ignore[misc]
+
+
+def _named(field: Field, name: str) -> Expr:
+    return field.column.but(label=name, given_name=name, field=field)
+
+
+def _fresh(expr: Expr, label: str) -> Expr:
+    """The result of a function is no longer the column that it may be made of."""
+    return expr.but(label=label, given_name="", field=None, cast_of="")
+
+
+def _filtered(part: Expr, condition: Expr) -> Expr | None:
+    if part.kind != "aggregate":
+        return None
+    if part.value[0] in ("first", "last") and not part.args[1].value:
+        raise refusal(f"{part.value[0]} with FILTER")
+    return part.with_args([case(condition, arg) if at == 0 or not arg.is_constant else arg for at, arg in enumerate(part.args)])
+
+
+def _window_label(keys: Sequence[Expr], order: Sequence[SortKey], rows: bool, ends: Sequence[Any]) -> str:
+    def end_label(end: Any, unbounded: str) -> str:
+        return f"{end.label} FOLLOWING" if isinstance(end, Expr) else "CURRENT ROW" if end == 0 else f"UNBOUNDED {unbounded}"
+
+    sorts = [f"{key.expr.label} {'ASC' if key.ascending else 'DESC'} NULLS {'FIRST' if key.nulls_first else 'LAST'}" for key in order]
+    parts = [f"PARTITION BY {', '.join(key.label for key in keys)}"] * bool(keys) + [f"ORDER BY {', '.join(sorts)}"] * bool(sorts)
+    frame = f"{'ROWS' if rows else 'RANGE'} BETWEEN {end_label(ends[0], 'PRECEDING')} AND {end_label(ends[1], 'FOLLOWING')}"
+    return " ".join([*parts, frame])

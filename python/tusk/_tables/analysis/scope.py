@@ -1,0 +1,94 @@
+"""Finds the columns that names stand for."""
+
+from __future__ import annotations
+
+import difflib
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from tusk._tables.analysis.frames import Field, Frame
+from tusk._tables.errors import analysis_error, quoted
+from tusk._tables.syntax.tree import Name
+
+if TYPE_CHECKING:
+    from tusk._tables.session import Session
+
+
+class Scope:
+    """A name is looked for in one of the `levels` after the other, and then in the query around this one."""
+
+    def __init__(self, session: Session, frame: Frame | None, *levels: Sequence[Field], outer: Scope | None = None):
+        self.session, self.frame, self.outer = session, frame, outer
+        self.levels = list(levels) or [frame.fields if frame else []]
+
+    def is_small(self) -> bool:
+        return self.frame is None or self.session.executor.is_small(self.frame.node)
+
+    def equal(self, left: Sequence[str], right: Sequence[str]) -> bool:
+        fold = self.session.settings.fold
+        return len(left) == len(right) and all(fold(a) == fold(b) for a, b in zip(left, right))
+
+    def _matches(self, fields: Sequence[Field], parts: tuple[str, ...]) -> tuple[list[Field], int]:
+        """Returns the fields, and how many parts name them. The other parts name fields of structs."""
+        for count in range(min(len(parts), 4), 0, -1):
+            found = [f for f in fields if self.equal([*f.qualifier, f.name][-count:], parts[:count])]
+            if found:
+                return list({field.column.value: field for field in found}.values()), count
+        return [], 0
+
+    def _of_frame(self, name: Name, prefer: int) -> tuple[Field, int] | None:
+        named, count = self._matches(name.frame.fields, name.parts)
+        if not named and self.frame is not None:  # After a join by names, its inputs' keys are hidden.
+            named, count = self._matches(name.frame.hidden, name.parts)
+        for level in [*self.levels, self.frame.hidden if self.frame else []] if len(named) == 1 else ():
+            found = list({f.column.value: f for f in level if f.identity == named[0].identity}.values())
+            if len(found) > 1:
+                distances = [field.side.distance_to(name.frame) if field.side else None for field in found]
+                nearest = min((each for each in distances if each is not None), default=None)
+                found = [field for field, each in zip(found, distances) if each == nearest]
+            if len(found) > 1 and prefer < 0:
+                text = f"{quoted(*name.parts)} is in both sides of a join: give them names by df.alias, and use those."
+                raise analysis_error("AMBIGUOUS_COLUMN_REFERENCE", text)
+            if found:
+                return found[min(max(prefer, 0), len(found) - 1)]._replace(name=named[0].name), count
+        return None
+
+    def find(self, name: Name, prefer: int = -1) -> tuple[Field, int] | None:
+        """`prefer` chooses between a column's copies in a self-join, where nothing else does."""
+        if name.frame is not None:
+            found = self._of_frame(name, prefer)
+            return found or self.outer and self.outer.find(name)  # type: ignore[return-value]
+        for at, level in enumerate(self.levels):
+            fields, count = self._matches(level, name.parts)
+            if not fields and at == 0 and len(name.parts) > 1 and self.frame is not None:
+                fields, count = self._matches([field for field in self.frame.hidden if field.side], name.parts)
+            if len(fields) > 1 and at == 0:
+                choices = ", ".join(quoted(*field.qualifier, field.name) for field in fields)
+                text = f"Reference {quoted(*name.parts)} is ambiguous, could be: [{choices}]. SQLSTATE: 42704"
+                raise analysis_error("AMBIGUOUS_REFERENCE", text)
+            if fields:
+                return fields[0], count
+        return self.outer.find(name) if self.outer else None
+
+    def unresolved(self, name: Name) -> Exception:
+        fields = sorted(self.levels[0], key=lambda f: -difflib.SequenceMatcher(None, f.name, name.parts[-1]).ratio())
+        text = f"A column, variable, or function parameter with name {quoted(*name.parts)} cannot be resolved."
+        if not fields:
+            return analysis_error("UNRESOLVED_COLUMN.WITHOUT_SUGGESTION", f"{text} SQLSTATE: 42703")
+        choices = ", ".join(quoted(field.name) for field in fields[:5])
+        return analysis_error("UNRESOLVED_COLUMN.WITH_SUGGESTION", f"{text} Did you mean one of the following? [{choices}]. SQLSTATE: 42703")
+
+    def field(self, name: Name) -> Field:
+        if (found := self.find(name)) is None or found[1] < len(name.parts):
+            raise self.unresolved(name)
+        return found[0]
+
+    def starred(self, name: Name) -> list[Field]:
+        """Returns nothing where the name is not that of a table."""
+        if name.frame is not None:
+            return [self.field(Name((field.name,), name.frame)) for field in name.frame.fields]
+        if not name.parts:
+            return list(self.levels[0])
+        keys = [field for field in self.frame.hidden if field.side] if self.frame else []
+        found = [f for f in [*keys, *self.levels[0]] if self.equal(f.qualifier[-len(name.parts) :], name.parts)]
+        return list({field.column.value: field for field in found}.values())

@@ -1,0 +1,62 @@
+"""Subqueries in expressions."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from tusk._tables.analysis.frames import Frame
+from tusk._tables.analysis.resolver import Resolver
+from tusk._tables.errors import analysis_error
+from tusk._tables.plan import nodes
+from tusk._tables.plan.data_types import BOOLEAN, LONG
+from tusk._tables.plan.expressions import Expr, aggregate, column_for, joined, literal, test
+
+
+def _exists(node: nodes.Node, condition: Expr | None = None) -> Expr:
+    node, one = node if condition is None else nodes.Filter(node, condition), literal(1)
+    column = column_for(one)
+    return Expr("subquery", ("exists", nodes.Compute(node, [(column, one)]), column), (), BOOLEAN, False, "exists()")
+
+
+def _has_rows(frame: Frame, condition: Expr) -> Expr:
+    """Sail computes a count that does not depend on the outer row only once."""
+    node = nodes.Filter(frame.node, condition)
+    if node.outer:
+        return _exists(node)
+    count = aggregate("count", LONG, literal(1))
+    column = column_for(count)
+    return test(">", Expr("subquery", ("scalar", nodes.Aggregate(node, [], [(column, count)]), column), (), LONG), literal(0, LONG))
+
+
+def subquery(resolver: Resolver, kind: str, plan: Callable[[], Frame], values: Sequence[Expr]) -> Expr:
+    """`plan` gives a Frame with new columns each time."""
+    frame = plan()
+    if kind == "exists":
+        return _exists(frame.node)
+    if len(frame.fields) != max(len(values), 1):
+        text = f"The subquery has {len(frame.fields)} columns, and {max(len(values), 1)} are needed."
+        raise analysis_error("INVALID_SUBQUERY_EXPRESSION", text)
+    if kind == "scalar":
+        return Expr("subquery", (kind, frame.node, frame.columns[0]), (), frame.columns[0].type, label="scalarsubquery()")
+
+    def equal(frame: Frame) -> Expr:
+        return joined("and", [resolver.call("=", value, column) for value, column in zip(values, frame.columns)])
+
+    # Where no row is equal, IN is null if one might be. A filter that does not negate it needs only `found`.
+    found, other = _exists(frame.node, equal(frame)), plan()
+    if len(values) > 1:
+        unknown = _exists(other.node, test("isnull", equal(other)))
+    else:
+        any_row = test("and", test("isnull", values[0]), _has_rows(plan(), literal(True)))
+        unknown = test("or", _has_rows(other, test("isnull", other.columns[0])), any_row)
+    label = f"({values[0].label} IN (listquery()))"
+    return test("or", found, test("and", unknown, literal(None, BOOLEAN))).but(label=label, when_true=found, when_false=test("and", test("not", found), test("not", unknown)))
+
+
+def simplified(condition: Expr) -> Expr:
+    """A filter treats null as false, which lets Sail run IN and NOT IN as joins."""
+    if condition.kind == "call" and condition.value == "not" and hasattr(condition.args[0], "when_false"):
+        return condition.args[0].when_false  # type: ignore[attr-defined]
+    if hasattr(condition, "when_true") or condition.kind != "call" or condition.value not in ("and", "or"):
+        return getattr(condition, "when_true", condition)
+    return condition.with_args([simplified(arg) for arg in condition.args])

@@ -1,0 +1,1 @@
+"""Databases, tables and views: how they are stored, and the statements and calls that change them."""

@@ -1,0 +1,81 @@
+"""The names that Spark gives to columns that the program has not named."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from pyspark.sql import types as T
+
+from tusk._tables.plan.data_types import INTERVALS
+from tusk._tables.plan.expressions import Expr
+
+_TIME = "yyyy-MM-dd HH:mm:ss"
+# The defaults of the last arguments, after the number of those before them.
+_DEFAULTS = {
+    "round bround": (1, "0"),
+    "sort_array": (1, "true"),
+    "months_between": (2, "true"),
+    "split": (2, "-1"),
+    "substring substr": (2, "2147483647"),
+    "locate position regexp_extract regexp_extract_all percentile": (2, "1"),
+    "regexp_replace": (3, "1"),
+    "regexp_instr": (2, "0"),
+    "replace": (2, ""),
+    "lpad rpad": (2, " "),
+    "overlay": (3, "-1"),
+    "lag lead": (1, "1", "NULL"),
+    "percentile_approx approx_percentile": (2, "10000"),
+    "from_unixtime unix_timestamp to_unix_timestamp": (1, _TIME),
+    "str_to_map": (1, ",", ":"),
+    "mask": (1, "X", "x", "n", "NULL"),
+    "sentences": (1, "", ""),
+    "listagg string_agg": (1, "NULL"),
+    "hll_sketch_agg theta_sketch_agg theta_union_agg": (1, "12"),
+    "theta_union": (2, "12"),
+    "hll_union_agg": (1, "false"),
+    "hll_union": (2, "false"),
+    "make_dt_interval": (0, "0", "0", "0", "0.000000"),
+    "make_interval": (0, "0", "0", "0", "0", "0", "0", "0.000000"),
+    "make_ym_interval": (0, "0", "0"),
+    "aes_decrypt try_aes_decrypt": (2, "GCM", "DEFAULT", ""),
+    "aes_encrypt": (2, "GCM", "DEFAULT", "", ""),
+}
+DEFAULTS = {name: defaults for names, defaults in _DEFAULTS.items() for name in names.split()}
+_CAPITALS = set("acos acosh asin asinh atan atan2 atanh cbrt cos cosh cot csc degrees e exp expm1 hypot log log10 log1p log2 pi radians sec signum sin sinh sqrt tan tanh power".split())
+_RENAMED = {"array_agg": "collect_list", "current_database": "current_schema", "curdate": "current_date"}
+_INFIX = {"+", "-", "*", "/", "%", "div", "&", "|", "^", "=", "<=>", "<", "<=", ">", ">=", "and", "or"}
+_HIDDEN_AFTER = {"first": 1, "last": 1, "first_value": 1, "last_value": 1, "any_value": 1, "nth_value": 2, "mode": 1}
+_HIDDEN_AFTER.update(approx_count_distinct=1, from_json=1, to_json=1, from_csv=1, to_csv=1, schema_of_json=1, schema_of_csv=1)
+
+
+def _operator(name: str, args: Sequence[Expr], texts: list[str]) -> str:
+    kinds = [type(arg.type) for arg in args]
+    if name in "+-" and T.DateType in kinds and any(issubclass(kind, T.IntegralType) for kind in kinds):
+        return f"date_{'add' if name == '+' else 'sub'}({', '.join(texts if kinds[0] is T.DateType else texts[::-1])})"
+    if name in "+-" and issubclass(kinds[1], INTERVALS) and not issubclass(kinds[0], INTERVALS):
+        return f"{texts[0]} {name} {texts[1]}"
+    return f"({texts[0]} {name.upper() if name in ('and', 'or') else name} {texts[1]})"
+
+
+def call_label(name: str, args: Sequence[Expr], distinct: bool) -> str:
+    name, texts = "=" if name == "==" else name, [arg.label for arg in args]
+    if name in _INFIX and len(args) == 2:
+        return _operator(name, args, texts)
+    if name == "when":
+        branches = "".join(f" WHEN {a} THEN {b}" for a, b in zip(texts[::2], texts[1::2]))
+        return f"CASE{branches}{f' ELSE {texts[-1]}' * (len(texts) % 2)} END"
+    if name == "in":
+        return f"({texts[0]} IN ({', '.join(texts[1:])}))"
+    if name in ("trim", "ltrim", "rtrim") and len(args) == 2:
+        return f"TRIM({dict(trim='BOTH', ltrim='LEADING', rtrim='TRAILING')[name]} {texts[0]} FROM {texts[1]})"
+    forms = {"!=": "(NOT ({} = {}))", "not": "(NOT {})", "!": "(NOT {})", "-": "(- {})", "+": "(+ {})", "positive": "(+ {})"}
+    forms.update({"~": "~{}", "isnull": "({} IS NULL)", "isnotnull": "({} IS NOT NULL)", "if": "(IF({}, {}, {}))"})
+    forms.update({"like": "{} LIKE {}", "extract": "extract({} FROM {})", "<<": "({} << {})", ">>": "({} >> {})", ">>>": "({} >>> {})"})
+    if name in forms:
+        return forms[name].format(*texts)
+    required, *defaults = DEFAULTS.get(name, (len(texts),))
+    texts = [*texts, *defaults[max(len(texts) - required, 0) :]][: _HIDDEN_AFTER.get(name)]  # type: ignore[operator]
+    if name in ("floor", "ceil", "ceiling") and len(args) == 1:
+        name = name[:5].upper() if name == "floor" else "CEIL"
+    name = name.upper() if name in _CAPITALS or name in ("rlike", "regexp", "regexp_like") else _RENAMED.get(name, name)
+    return f"{'ln' if name == 'LOG' and len(args) == 1 else name}({'DISTINCT ' * distinct}{', '.join(texts)})"

@@ -1,0 +1,147 @@
+"""Spark's rules for types: which is the wider of two, and what arithmetic on decimals gives."""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Iterable
+
+import pyarrow as pa
+from pyspark.sql import types as T
+from pyspark.sql.pandas.types import to_arrow_type
+
+NULL, BOOLEAN, STRING, BINARY = T.NullType(), T.BooleanType(), T.StringType(), T.BinaryType()
+BYTE, SHORT, INT, LONG = T.ByteType(), T.ShortType(), T.IntegerType(), T.LongType()
+FLOAT, DOUBLE = T.FloatType(), T.DoubleType()
+DATE, TIMESTAMP, TIMESTAMP_NTZ = T.DateType(), T.TimestampType(), T.TimestampNTZType()
+DAY_TIME, YEAR_MONTH, CALENDAR = T.DayTimeIntervalType(), T.YearMonthIntervalType(), T.CalendarIntervalType()
+
+DATETIMES = (T.DateType, T.TimestampNTZType, T.TimestampType)
+INTERVALS = (T.DayTimeIntervalType, T.YearMonthIntervalType, T.CalendarIntervalType)
+FLOATING = (T.FloatType, T.DoubleType)
+NESTED = (T.ArrayType, T.MapType, T.StructType)
+MAX_PRECISION = 38
+_NUMBERS = [BYTE, SHORT, INT, LONG, FLOAT, DOUBLE]
+_DIGITS = {BYTE: 3, SHORT: 5, INT: 10, LONG: 20}
+
+
+def sql_name(kind: T.DataType) -> str:
+    """Returns a type as Spark writes it in the names of columns and in messages."""
+    if isinstance(kind, T.ArrayType):
+        return f"ARRAY<{sql_name(kind.elementType)}>"
+    if isinstance(kind, T.MapType):
+        return f"MAP<{sql_name(kind.keyType)}, {sql_name(kind.valueType)}>"
+    if isinstance(kind, T.StructType):
+        return f"STRUCT<{', '.join(f'{field.name}: {sql_name(field.dataType)}' for field in kind)}>"
+    return kind.simpleString().upper()
+
+
+def stored(kind: T.DataType, keep_udts: bool = False) -> T.DataType:
+    """Returns the type as Sail and files have it: with nulls allowed everywhere, and strings of any length."""
+    if isinstance(kind, T.ArrayType):
+        return T.ArrayType(stored(kind.elementType, keep_udts))
+    if isinstance(kind, T.MapType):
+        return T.MapType(stored(kind.keyType, keep_udts), stored(kind.valueType, keep_udts))
+    if isinstance(kind, T.StructType):
+        return T.StructType([T.StructField(f.name, stored(f.dataType, keep_udts), True, f.metadata) for f in kind])
+    if isinstance(kind, T.UserDefinedType) and not keep_udts:
+        return stored(kind.sqlType())
+    return STRING if isinstance(kind, (T.CharType, T.VarcharType)) else kind
+
+
+def same(left: T.DataType, right: T.DataType) -> bool:
+    """Where nulls are allowed makes no difference."""
+    return left == right or isinstance(left, NESTED) and left.simpleString() == right.simpleString()
+
+
+def contains(kind: T.DataType, wanted: type | tuple[type, ...]) -> bool:
+    if isinstance(kind, wanted):
+        return True
+    if isinstance(kind, T.ArrayType):
+        return contains(kind.elementType, wanted)
+    if isinstance(kind, T.MapType):
+        return contains(kind.keyType, wanted) or contains(kind.valueType, wanted)
+    return isinstance(kind, T.StructType) and any(contains(field.dataType, wanted) for field in kind)
+
+
+def arrow_type(kind: T.DataType) -> pa.DataType:
+    return to_arrow_type(stored(kind), timezone="UTC")
+
+
+def as_decimal(kind: T.DataType) -> T.DecimalType:
+    return kind if isinstance(kind, T.DecimalType) else T.DecimalType(_DIGITS[kind], 0)
+
+
+def adjusted_decimal(precision: int, scale: int) -> T.DecimalType:
+    """A result with too many digits loses those after the point, but keeps six of them."""
+    if precision <= MAX_PRECISION:
+        return T.DecimalType(precision, scale)
+    return T.DecimalType(MAX_PRECISION, max(MAX_PRECISION - (precision - scale), min(scale, 6)))
+
+
+def decimal_result(operator: str, left: T.DecimalType, right: T.DecimalType) -> T.DecimalType:
+    (p1, s1), (p2, s2) = (left.precision, left.scale), (right.precision, right.scale)
+    if operator == "*":
+        return adjusted_decimal(p1 + p2 + 1, s1 + s2)
+    if operator == "/":
+        scale = max(6, s1 + p2 + 1)
+        return adjusted_decimal(p1 - s1 + s2 + scale, scale)
+    whole = min(p1 - s1, p2 - s2) if operator == "%" else max(p1 - s1, p2 - s2) + 1
+    return adjusted_decimal(whole + max(s1, s2), max(s1, s2))
+
+
+def _wider_number(left: T.DataType, right: T.DataType, ansi: bool) -> T.DataType:
+    if isinstance(left, T.DecimalType) or isinstance(right, T.DecimalType):
+        if isinstance(left, FLOATING) or isinstance(right, FLOATING):
+            return DOUBLE
+        a, b = as_decimal(left), as_decimal(right)
+        whole, scale = max(a.precision - a.scale, b.precision - b.scale), max(a.scale, b.scale)
+        return T.DecimalType(min(whole + scale, MAX_PRECISION), min(scale, MAX_PRECISION - whole))
+    found = max(left, right, key=_NUMBERS.index)
+    return DOUBLE if ansi and found == FLOAT else found
+
+
+def _wider_than_string(other: T.DataType, ansi: bool) -> T.DataType | None:
+    if isinstance(other, (*NESTED, *INTERVALS)):
+        return None
+    if not ansi:
+        return None if other in (BOOLEAN, BINARY) else STRING
+    return LONG if isinstance(other, T.IntegralType) else DOUBLE if isinstance(other, T.NumericType) else other
+
+
+def _wider_nested(left: T.DataType, right: T.DataType, ansi: bool) -> T.DataType | None:
+    if isinstance(left, T.ArrayType):
+        element = wider(left.elementType, right.elementType, ansi)
+        return None if element is None else T.ArrayType(element, left.containsNull or right.containsNull)
+    if isinstance(left, T.MapType):
+        key, value = wider(left.keyType, right.keyType, ansi), wider(left.valueType, right.valueType, ansi)
+        with_nulls = left.valueContainsNull or right.valueContainsNull
+        return None if key is None or value is None else T.MapType(key, value, with_nulls)
+    kinds = [wider(a.dataType, b.dataType, ansi) for a, b in zip(left, right)]
+    if len(left) != len(right) or any(kind is None for kind in kinds):
+        return None
+    return T.StructType([T.StructField(a.name, kind, a.nullable or b.nullable) for a, b, kind in zip(left, right, kinds)])
+
+
+def wider(left: T.DataType, right: T.DataType, ansi: bool) -> T.DataType | None:
+    """Returns the type in which values of both meet, as in a union or in the branches of CASE."""
+    if left == right or right == NULL:
+        return left
+    if left == NULL:
+        return right
+    if isinstance(left, T.NumericType) and isinstance(right, T.NumericType):
+        return _wider_number(left, right, ansi)
+    if isinstance(left, DATETIMES) and isinstance(right, DATETIMES):
+        return max(left, right, key=lambda kind: DATETIMES.index(type(kind)))
+    if STRING in (left, right):
+        return _wider_than_string(right if left == STRING else left, ansi)
+    if type(left) is not type(right):
+        return None
+    if isinstance(left, INTERVALS):
+        return type(left)(min(left.startField, right.startField), max(left.endField, right.endField))
+    return _wider_nested(left, right, ansi) if isinstance(left, NESTED) else None
+
+
+def widest(kinds: Iterable[T.DataType], ansi: bool) -> T.DataType | None:
+    # Without ANSI mode a string goes first: it can join two types that have nothing else in common.
+    ordered = list(kinds) if ansi else sorted(kinds, key=lambda kind: kind != STRING)
+    return functools.reduce(lambda a, b: None if a is None else wider(a, b, ansi), ordered, NULL)

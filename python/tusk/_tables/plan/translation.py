@@ -1,0 +1,276 @@
+"""Translates a plan into the few operators of Spark Connect on which Sail can be relied, with only the needed columns."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from typing import Any, NamedTuple
+
+from pyspark.sql.connect import proto
+
+from tusk._tables.plan import nodes
+from tusk._tables.plan.data_types import LONG
+from tusk._tables.plan.expressions import Expr, SortKey, call, conjuncts, literal
+from tusk._tables.plan.messages import ExpressionWriter, name_of
+from tusk._tables.plan.nodes import Node
+
+_JOIN_TYPES = {
+    "inner": "JOIN_TYPE_INNER",
+    "left": "JOIN_TYPE_LEFT_OUTER",
+    "right": "JOIN_TYPE_RIGHT_OUTER",
+    "full": "JOIN_TYPE_FULL_OUTER",
+    "semi": "JOIN_TYPE_LEFT_SEMI",
+    "anti": "JOIN_TYPE_LEFT_ANTI",
+}
+_ORDER_MATTERS = {"first", "last", "collect_list", "collect_set", "array_agg", "string_agg"}
+
+
+class Target(NamedTuple):
+    """Where a query will run."""
+
+    tasks: int
+    small: bool  # The inputs are small, and all of a Layout is kept.
+    on_workers: bool = False
+
+
+Needed = frozenset[int]
+# Returns the node that replaces another because its rows are kept, or None. It is told the needed columns.
+Substitute = Callable[[Node, Needed], "Node | None"]
+
+
+def numbers(exprs: Iterable[Expr]) -> Needed:
+    return frozenset().union(*(expr.columns for expr in exprs))
+
+
+class Translation:
+    """Each method fills the message `out` with a relation that has at least the needed columns."""
+
+    def __init__(self, target: Target, substitute: Substitute, size: Callable[[Node], int], labels: bool = False):
+        self.target, self._substitute, self._size, self._labels = target, substitute, size, labels
+        self.writer = ExpressionWriter(self._subquery)
+        self.scans: list[nodes.Scan] = []
+        self._has_statistics = True
+
+    def result(self, node: Node, columns: Sequence[Expr], out: Any) -> None:
+        """The relation has exactly these columns, and the node's order."""
+        below = self._project([(f"r{at}", column) for at, column in enumerate(columns)], out)
+        self.in_order(node, numbers(columns), node.layout.keys(self.target.small), below)
+
+    def in_order(self, node: Node, needed: Needed, keys: Sequence[SortKey], out: Any, guard: bool = False) -> None:
+        """Sail drops a sort that it sees no use for, but not one before an offset. That is the `guard`."""
+        if keys and not (self.target.tasks == 1 and node.layout.natural):
+            if guard:
+                out = out.offset.input
+            out.sort.is_global = True
+            for key in keys:
+                self.writer.sort_key(key, out.sort.order.add())
+            out, needed = out.sort.input, needed | numbers(key.expr for key in keys)
+        self.node(node, needed, out)
+
+    def by_partition(self, node: Node, columns: Sequence[tuple[str, Expr]], out: Any) -> None:
+        """Prepares the input of a Python function, in which each of Spark's partitions is whole and in order."""
+        layout, needed = node.layout, numbers(column for _, column in columns)
+        keys = layout.order if self.target.small else layout.order[: layout.sorted_by]
+        if keys and (self.target.tasks == 1 or self.target.small or not layout.chosen):
+            return self.in_order(node, needed, keys, self._project(columns, out), guard=True)
+        if layout.sorted_within:
+            first = [SortKey(layout.partition)] if layout.partition is not None else []
+            return self.in_order(node, needed, [*first, *layout.sorted_within], self._project(columns, out), guard=True)
+        if layout.chosen and self.target.tasks > 1:
+            # Sail deals the rows out again before any column is computed, so this is the last step.
+            if layout.partition is None or layout.partitions == 1:
+                out.repartition.num_partitions, out = 1, out.repartition.input
+            else:
+                out = self._project(columns, out)
+                columns = [(name_of(number), _reference(number)) for number in needed | layout.partition.columns]
+                out.repartition_by_expression.num_partitions = self.target.tasks
+                self.writer.write(layout.partition, out.repartition_by_expression.partition_exprs.add())
+                out, needed = out.repartition_by_expression.input, needed | layout.partition.columns
+        self.node(node, needed, self._project(columns, out))
+
+    def node(self, node: Node, needed: Needed, out: Any, filters: Sequence[Expr] = ()) -> None:
+        """The `filters` will be applied later. A scan may leave out the folders that they reject."""
+        needed &= node.columns
+        node = self._substitute(node, needed) or node
+        getattr(self, f"_{type(node).__name__.lower()}")(node, needed, out, filters)
+
+    def _project(self, values: Sequence[tuple[str, Expr]], out: Any) -> Any:
+        """Returns the place for the input."""
+        project = self.writer.operator(out, (expr for _, expr in values)).project
+        for name, expr in values or [("nothing", literal(True))]:
+            place = project.expressions.add()
+            if expr.kind == "column" and name == name_of(expr.value):
+                self.writer.write(expr, place)
+            else:
+                self._named(expr, name, place)
+        return project.input
+
+    def _named(self, expr: Expr, name: str, out: Any) -> None:
+        if self._labels:  # Sail's plans show an inner alias, and only a number for the outer one.
+            out.alias.name.append(name)
+            out = out.alias.expr
+        self.writer.named(expr, name, out)
+
+    def _columns(self, needed: Needed, values: Iterable[tuple[Expr, Expr]], out: Any) -> tuple[Any, Needed]:
+        """Computes those of the values that are needed. Returns the place for the input, and what is needed of it."""
+        computed = {column.value: expr for column, expr in values if column.value in needed}
+        pairs = [(name_of(number), computed.get(number) or _reference(number)) for number in sorted(needed)]
+        return self._project(pairs, out), numbers(expr for _, expr in pairs)
+
+    def _subquery(self, node: Node, column: Expr, out: Any) -> None:
+        self.node(node, column.columns, self._project([(name_of(column.value), column)], out))
+
+    def _scan(self, node: nodes.Scan, needed: Needed, out: Any, filters: Sequence[Expr]) -> None:
+        self.scans.append(node)
+        self._has_statistics &= node.source.write(node, needed, filters, self, out)
+
+    def _compute(self, node: nodes.Compute, needed: Needed, out: Any, filters: Sequence[Expr]) -> None:
+        (child,) = node.children
+        values = [pair for pair in node.values if pair[0].value in needed]
+        counts_rows = any(expr.kind in ("window", "volatile") for _, expr in values)
+        if values:
+            out, needed = self._columns(needed, [(column, self._untied(expr, child)) for column, expr in values], out)
+        if self.target.tasks == 1 and any(expr.kind == "volatile" for _, expr in values):
+            return self.in_order(child, needed, child.layout.order, out, guard=True)
+        self.node(child, needed, out, () if counts_rows else filters)
+
+    def _untied(self, expr: Expr, child: Node) -> Expr:
+        """Rows that are equal in a window's order stay in the order of the input, as with Spark's stable sort."""
+        if expr.kind != "window":
+            return expr
+        shape, function = expr.value, expr.args[0]
+        by_rows = shape.frame[0] if shape.frame else function.value in ("row_number", "lag", "lead", "ntile")
+        ties = child.layout.order if self.target.small else child.layout.order[: child.layout.sorted_by]
+        if not by_rows or not (self.target.small or not shape.directions or function.kind == "ranking"):
+            return expr
+        ties = tuple(key for key in ties if key.expr not in expr.args[1:])
+        shape = shape._replace(directions=(*shape.directions, *(key[1:] for key in ties)))
+        args = [*expr.args, *(key.expr for key in ties)]
+        if not shape.directions and function.kind == "ranking":
+            shape, args = shape._replace(directions=((True, True),)), [*args, literal("")]
+        return Expr("window", shape, args, expr.type)
+
+    def _renumber(self, node: nodes.Renumber, needed: Needed, out: Any, filters: Sequence[Expr]) -> None:
+        old = {column.value: expr for column, expr in node.values}
+        below = [
+            condition.rewritten(lambda part: old[part.value] if part.kind == "column" else None)
+            for condition in filters
+            if condition.columns <= old.keys()
+        ]
+        out, needed = self._columns(needed, node.values, out)
+        self.node(node.children[0], needed, out, below)
+
+    def _filter(self, node: nodes.Filter, needed: Needed, out: Any, filters: Sequence[Expr]) -> None:
+        out = self.writer.operator(out, [node.condition]).filter
+        self.writer.write(node.condition, out.condition)
+        plain = [part for part in conjuncts(node.condition) if part.kinds <= {"column", "literal", "call", "cast"}]
+        self.node(node.children[0], needed | node.condition.columns, out.input, [*filters, *plain])
+
+    def _limit(self, node: nodes.Limit, needed: Needed, out: Any, filters: Sequence[Expr]) -> None:
+        if node.count is not None:
+            out.limit.limit, out = node.count, out.limit.input
+        if node.skip:
+            out.offset.offset, out = node.skip, out.offset.input
+        (child,) = node.children
+        self.in_order(child, needed, child.layout.keys(self.target.small), out)
+
+    def _explode(self, node: nodes.Explode, needed: Needed, out: Any, filters: Sequence[Expr]) -> None:
+        made = [node.position, node.element] if node.position.value in needed else [node.element]
+        needed -= numbers(made)
+        for number in sorted(needed):
+            self.writer.write(_reference(number), out.project.expressions.add())
+        name = "pos" * (len(made) - 1) + "explode" + "_outer" * node.keeps_empty
+        alias = out.project.expressions.add().alias
+        alias.name.extend(name_of(column.value) for column in made)
+        self.writer.write(call(name, LONG, node.array), alias.expr)
+        self.node(node.children[0], needed | node.array.columns, out.project.input, filters)
+
+    def _join(self, node: nodes.Join, needed: Needed, out: Any, filters: Sequence[Expr]) -> None:
+        out = self.writer.operator(out, node.uses)
+        out = out.lateral_join if node.lateral else out.join
+        (left, right), how = node.children, node.how
+        if node.condition is not None:
+            self.writer.write(node.condition, out.join_condition)
+        needed, before, self._has_statistics = needed | numbers(node.uses) | right.outer, self._has_statistics, True
+        self.node(left, needed, out.left, filters if how in ("inner", "left", "semi", "anti") else ())
+        self.node(right, needed, out.right, filters if how in ("inner", "right") else ())
+        # Sail keeps the left side in memory, unless it knows that the right one is smaller.
+        if not (self._has_statistics or node.lateral or how in ("semi", "anti")) and self._size(left) > self._size(right):
+            first = proto.Relation()
+            first.CopyFrom(out.left)
+            out.left.CopyFrom(out.right)
+            out.right.CopyFrom(first)
+            how = {"left": "right", "right": "left"}.get(how, how)
+        out.join_type = "JOIN_TYPE_CROSS" if node.condition is None else _JOIN_TYPES[how]
+        self._has_statistics &= before
+
+    def _aggregate(self, node: nodes.Aggregate, needed: Needed, out: Any, filters: Sequence[Expr]) -> None:
+        (child,) = node.children
+        values = [pair for pair in node.values if pair[0].value in needed]
+        if not values and not node.keys:
+            out.range.end = out.range.step = out.range.num_partitions = 1
+            return
+        exprs = [expr for _, expr in values]
+        out = self.writer.operator(out, exprs).aggregate
+        out.group_type = "GROUP_TYPE_GROUPBY"
+        for key in node.keys:
+            self.writer.write(key, out.grouping_expressions.add())
+        for column, expr in values:
+            self._named(expr, name_of(column.value), out.aggregate_expressions.add())
+        layout, needed = child.layout, numbers([*node.keys, *exprs])
+        if any(expr.value[0] in _ORDER_MATTERS or not isinstance(expr.value[0], str) for expr in exprs):
+            keys = layout.order if self.target.small else layout.order[: layout.sorted_by]
+            return self.in_order(child, needed, keys, out.input, guard=self.target.tasks == 1)
+        self.node(child, needed, out.input)
+
+    def _union(self, node: nodes.Union, needed: Needed, out: Any, filters: Sequence[Expr]) -> None:
+        def write(first: int, end: int, out: Any) -> None:
+            if end - first == 1:
+                below, wanted = self._columns(needed, zip(node.outputs, node.sides[first]), out)
+                return self.node(node.children[first], wanted, below)
+            out.set_op.set_op_type, out.set_op.is_all = "SET_OP_TYPE_UNION", True
+            write(first, (first + end) // 2, out.set_op.left_input)
+            write((first + end) // 2, end, out.set_op.right_input)
+
+        write(0, len(node.children), out)
+
+    def _python(self, node: nodes.Python, needed: Needed, out: Any, filters: Sequence[Expr]) -> None:
+        out.to_df.column_names.extend(name_of(column.value) for column in node.outputs)
+        out, first = out.to_df.input, node.sides[0]
+        self._has_statistics = False
+        if node.over == "partitions":
+            out.map_partitions.func.ParseFromString(node.function.message)
+            out.map_partitions.func.arguments.add().unresolved_star.SetInParent()
+            return self.by_partition(first.node, list(zip(first.names, first.columns)), out.map_partitions.input)
+        if node.over == "groups":
+            out = out.group_map
+            places = [(out.input, out.grouping_expressions)]
+        else:
+            out = out.co_group_map
+            places = [(out.input, out.input_grouping_expressions), (out.other, out.other_grouping_expressions)]
+        out.func.ParseFromString(node.function.message)
+        for side, (below, keys) in zip(node.sides, places):
+            names = {column.value: name for name, column in zip(side.names, side.columns)}
+            for key in side.keys:
+                self.writer.write(key, place := keys.add())
+                _rename(place, {name_of(number): name for number, name in names.items()})
+            for name in side.names if node.over == "groups" else ():
+                out.func.arguments.add().unresolved_attribute.unparsed_identifier = _quoted(name)
+            below = self._project(list(zip(side.names, side.columns)), below)
+            order = side.node.layout.order if self.target.small else ()
+            self.in_order(side.node, numbers(side.columns), order, below, guard=True)
+
+
+def _reference(number: int) -> Expr:
+    return Expr("column", number, (), LONG)
+
+
+def _quoted(name: str) -> str:
+    return "`" + name.replace("`", "``") + "`"
+
+
+def _rename(message: Any, names: dict[str, str]) -> None:
+    if isinstance(message, proto.Expression.UnresolvedAttribute):
+        message.unparsed_identifier = _quoted(names[message.unparsed_identifier])
+    for field, value in message.ListFields():
+        for inner in () if field.message_type is None else value if hasattr(value, "add") else [value]:
+            _rename(inner, names)

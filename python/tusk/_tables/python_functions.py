@@ -1,0 +1,76 @@
+"""Python functions on their way into Sail's processes: the program's UDFs, and the layer's own."""
+
+from __future__ import annotations
+
+import os
+import pickle
+import sys
+from collections.abc import Callable
+from typing import Any
+
+from pyspark.sql.types import DataType
+
+from tusk._pickling import dumps_for_queries
+from tusk._tables.plan.data_types import stored
+from tusk._tables.plan.expressions import PythonFunction
+from tusk.context import SparkContext
+from tusk.files import SparkFiles
+
+# Set in Sail's workers, whose modules and files come with their runner and not from the program's folders.
+WORKER_VARIABLE = "TUSK_SAIL_WORKER"
+
+
+def _load(folder: str, module_path: list[str], files_root: str, environment: dict[str, str], data: bytes) -> Any:
+    os.environ.update(environment)
+    if WORKER_VARIABLE not in os.environ:
+        os.chdir(folder)
+        sys.path[:] = dict.fromkeys([*module_path, *sys.path])
+        sys.path_importer_cache.pop(files_root, None)
+        SparkFiles._root = files_root
+    return pickle.loads(data)
+
+
+class _InProgramsSurroundings:
+    """Unpickling it gives Sail's process the program's folder and modules, as they are now, and then the function."""
+
+    def __init__(self, data: bytes) -> None:
+        self._data = data
+
+    def __reduce__(self) -> tuple:
+        context = SparkContext._active_spark_context
+        module_path = [os.path.abspath(entry) for entry in sys.path]
+        return _load, (os.getcwd(), module_path, SparkFiles._root, context.environment if context else {}, self._data)
+
+
+def dumps_for_sail(value: Any) -> bytes:
+    return pickle.dumps(_InProgramsSurroundings(dumps_for_queries(value)))
+
+
+def arrow_function(function: Callable, result: DataType, over_partitions: bool = False) -> PythonFunction:
+    """The function maps Arrow arrays to an array; or, over partitions, an iterator of record batches to another."""
+    from pyspark.sql.connect import proto
+    from pyspark.sql.connect.types import pyspark_types_to_proto_types
+    from pyspark.util import PythonEvalType
+
+    name = getattr(getattr(function, "func", function), "__name__", "python").strip("_")
+    message = proto.CommonInlineUserDefinedFunction(function_name=name, deterministic=True)
+    udf, kinds = message.python_udf, PythonEvalType
+    udf.eval_type = kinds.SQL_MAP_ARROW_ITER_UDF if over_partitions else kinds.SQL_SCALAR_ARROW_UDF
+    udf.output_type.CopyFrom(pyspark_types_to_proto_types(stored(result)))
+    udf.command, udf.python_ver = dumps_for_queries((function, stored(result))), SparkContext.pythonVer
+    return PythonFunction(message.SerializeToString())
+
+
+def row_by_row(function: Callable, result: DataType) -> Callable:
+    """Makes a function of Arrow arrays from one of values, which is not called for a row with a null."""
+
+    def python(*arrays: Any) -> Any:
+        import pyarrow as pa
+
+        from tusk._tables.plan.data_types import arrow_type
+        from tusk._tables.value_text import python_values
+
+        rows = zip(*map(python_values, arrays))
+        return pa.array([None if None in row else function(*row) for row in rows], arrow_type(result))
+
+    return python

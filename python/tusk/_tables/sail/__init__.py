@@ -1,0 +1,1 @@
+"""Sail's processes: starting them, asking them, and understanding their failures."""

@@ -1,0 +1,144 @@
+"""Cuts SQL text into tokens, and walks over them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from typing import NamedTuple, TypeVar
+
+from tusk._tables.errors import error
+
+Item = TypeVar("Item")
+
+_TOKEN = re.compile(
+    r"""(?P<space>\s+|--[^\n]*|/\*(?!\+).*?\*/)
+    |(?P<string>[rR]'[^']*'|[rR]"[^"]*"|'(?:[^'\\]|\\.|'')*'|"(?:[^"\\]|\\.|"")*")
+    |(?P<quoted>`(?:[^`]|``)*`)
+    |(?P<number>(?:\d+\.\d*|\.\d+|\d+)(?:[eE][-+]?\d+)?(?i:BD|[LSYDF])?(?!\w))
+    |(?P<word>\w+)
+    |(?P<symbol>/\*\+|<=>|<>|!=|<=|>=|==|\|\||\|>|->|=>|::|!<|!>|.)""",
+    re.VERBOSE | re.DOTALL,
+)
+_ESCAPES = {"0": "\0", "b": "\b", "n": "\n", "r": "\r", "t": "\t", "Z": "\x1a", "%": "\\%", "_": "\\_"}
+
+
+class Token(NamedTuple):
+    kind: str  # One of the groups of _TOKEN, or "end".
+    text: str
+    start: int
+
+    @property
+    def key(self) -> str:
+        """What a keyword or a symbol is compared with."""
+        return self.text.upper() if self.kind in ("word", "symbol") else ""
+
+
+def string_value(text: str) -> str:
+    def unescape(match: re.Match[str]) -> str:
+        code = match[1]
+        if code is None:
+            return text[0]
+        if len(code) > 1:
+            return chr(int(code, 8) if code[0].isdigit() else int(code[1:], 16))
+        return _ESCAPES.get(code, code)
+
+    if text[0] in "rR":
+        return text[2:-1]
+    escape = r"\\(u[0-9a-fA-F]{4}|U00[01][0-9a-fA-F]{5}|[01][0-7]{2}|.)|" + text[0] * 2
+    joined_pairs = re.sub(escape, unescape, text[1:-1], flags=re.DOTALL).encode("utf-16", "surrogatepass")
+    return joined_pairs.decode("utf-16", "replace")
+
+
+def split_statements(text: str) -> list[str]:
+    """Cuts at the semicolons that are in no string or comment. The last piece is what follows the last of them."""
+    cuts = [match.start() for match in _TOKEN.finditer(text) if match[0] == ";"]
+    return [text[start + 1 : end] for start, end in zip([-1, *cuts], [*cuts, len(text)])]
+
+
+def is_blank(text: str) -> bool:
+    return all(match.lastgroup == "space" for match in _TOKEN.finditer(text))
+
+
+class Tokens:
+    def __init__(self, text: str) -> None:
+        found = (Token(str(match.lastgroup), match[0], match.start()) for match in _TOKEN.finditer(text))
+        self.text, self.at = text, 0
+        self.tokens = [*(token for token in found if token.kind != "space"), Token("end", "", len(text))]
+
+    def peek(self, ahead: int = 0) -> Token:
+        return self.tokens[min(self.at + ahead, len(self.tokens) - 1)]
+
+    def next(self) -> Token:
+        token = self.peek()
+        if token.kind == "end":
+            raise self.unexpected()
+        self.at += 1
+        return token
+
+    def sees(self, words: str) -> bool:
+        return all(self.peek(ahead).key == word for ahead, word in enumerate(words.split()))
+
+    def accept(self, *choices: str) -> str:
+        """Passes the first of these runs of words that comes next, and returns it; else returns ""."""
+        for words in choices:
+            if self.sees(words):
+                self.at += len(words.split())
+                return words
+        return ""
+
+    def expect(self, *choices: str) -> str:
+        if found := self.accept(*choices):
+            return found
+        raise self.unexpected()
+
+    def end(self) -> None:
+        while self.accept(";"):
+            pass
+        if self.peek().kind != "end":
+            raise self.unexpected()
+
+    def unexpected(self) -> Exception:
+        token = self.peek()
+        line, column = self.text.count("\n", 0, token.start) + 1, token.start - self.text.rfind("\n", 0, token.start) - 1
+        near = "end of input" if token.kind == "end" else f"'{token.text[:60]}'"
+        text = f"Syntax error at or near {near}. SQLSTATE: 42601 (line {line}, pos {column})"
+        return error("ParseException", "PARSE_SYNTAX_ERROR", text)
+
+    def identifier(self) -> str:
+        if self.peek().kind not in ("word", "quoted"):
+            raise self.unexpected()
+        token = self.next()
+        return token.text if token.kind == "word" else token.text[1:-1].replace("``", "`")
+
+    def dotted_name(self) -> tuple[str, ...]:
+        return tuple(self.separated(self.identifier, "."))
+
+    def string(self) -> str:
+        """Strings that follow each other are one."""
+        if self.peek().kind != "string":
+            raise self.unexpected()
+        text = ""
+        while self.peek().kind == "string":
+            text += string_value(self.next().text)
+        return text
+
+    def integer(self) -> int:
+        if not self.peek().text.isdecimal():
+            raise self.unexpected()
+        return int(self.next().text)
+
+    def separated(self, item: Callable[[], Item], by: str = ",") -> list[Item]:
+        items = [item()]
+        while self.accept(by):
+            items.append(item())
+        return items
+
+    def enclosed(self, item: Callable[[], Item]) -> Item:
+        self.expect("(")
+        found = item()
+        self.expect(")")
+        return found
+
+    def listed(self, item: Callable[[], Item]) -> list[Item]:
+        """Reads (a, b, c), or ()."""
+        return self.enclosed(lambda: [] if self.sees(")") else self.separated(item))

@@ -1,0 +1,111 @@
+"""Reads types and lists of columns, such as `array<int>` and `name string, age int`."""
+
+from __future__ import annotations
+
+from pyspark.errors import ParseException
+from pyspark.sql import types as T
+
+from tusk._tables.errors import error, refusal
+from tusk._tables.syntax.tokens import Tokens
+
+DAY_TIME_FIELDS, YEAR_MONTH_FIELDS = ["DAY", "HOUR", "MINUTE", "SECOND"], ["YEAR", "MONTH"]
+_PLAIN = {
+    name: kind()
+    for names, kind in (
+        ("BOOLEAN", T.BooleanType),
+        ("TINYINT BYTE", T.ByteType),
+        ("SMALLINT SHORT", T.ShortType),
+        ("INT INTEGER", T.IntegerType),
+        ("BIGINT LONG", T.LongType),
+        ("FLOAT REAL", T.FloatType),
+        ("DOUBLE", T.DoubleType),
+        ("DATE", T.DateType),
+        ("TIMESTAMP TIMESTAMP_LTZ", T.TimestampType),
+        ("TIMESTAMP_NTZ", T.TimestampNTZType),
+        ("STRING", T.StringType),
+        ("BINARY", T.BinaryType),
+        ("VOID", T.NullType),
+        ("VARIANT", T.VariantType),
+    )
+    for name in names.split()
+}
+
+
+def interval_type(first: str, last: str) -> T.DataType | None:
+    for fields, kind in ((DAY_TIME_FIELDS, T.DayTimeIntervalType), (YEAR_MONTH_FIELDS, T.YearMonthIntervalType)):
+        if first in fields and last in fields[fields.index(first) :]:
+            return kind(fields.index(first), fields.index(last))
+    return None
+
+
+class TypeParser(Tokens):
+    def data_type(self) -> T.DataType:
+        name = self.identifier().upper()
+        if name in ("ARRAY", "MAP", "STRUCT"):
+            return self._nested(name)
+        if name == "INTERVAL":
+            if first := self.accept(*DAY_TIME_FIELDS, *YEAR_MONTH_FIELDS):
+                if kind := interval_type(first, self.identifier().upper() if self.accept("TO") else first):
+                    return kind
+                raise self.unexpected()
+            return T.CalendarIntervalType()
+        sizes = self.listed(self.integer) if self.sees("(") else []
+        if self.sees("COLLATE") or name in ("GEOMETRY", "GEOGRAPHY"):
+            raise refusal("A collation" if self.sees("COLLATE") else f"The type {name}")
+        if name in ("DECIMAL", "DEC", "NUMERIC") and len(sizes) <= 2:
+            decimal = T.DecimalType(*sizes)
+            if not decimal.scale <= decimal.precision <= 38:
+                text = f"{decimal.simpleString()} has more than 38 digits, or more after the point than in all."
+                raise error("ArithmeticException", "DECIMAL_PRECISION_EXCEEDS_MAX_PRECISION", text)
+            return decimal
+        if name in ("CHAR", "CHARACTER", "VARCHAR") and len(sizes) == 1:
+            return T.VarcharType(sizes[0]) if name == "VARCHAR" else T.CharType(sizes[0])
+        if name == "TIME":
+            return T.TimeType(*sizes)
+        if name in ("CHAR", "CHARACTER", "VARCHAR"):
+            raise error("ParseException", "DATATYPE_MISSING_SIZE", f'DataType "{name}" requires a length: {name}(10).')
+        if name not in _PLAIN or sizes:
+            raise error("ParseException", "UNSUPPORTED_DATATYPE", f'Unsupported data type "{name}".')
+        return _PLAIN[name]
+
+    def _nested(self, name: str) -> T.DataType:
+        if name == "STRUCT" and self.accept("<>"):
+            return T.StructType()
+        self.expect("<")
+        if name == "STRUCT":
+            kind = T.StructType([] if self.sees(">") else self.separated(self.column))
+        else:
+            inner = self.separated(self.data_type)
+            if len(inner) != 1 + (name == "MAP"):
+                raise self.unexpected()
+            kind = T.MapType(*inner) if name == "MAP" else T.ArrayType(*inner)
+        self.expect(">")
+        return kind
+
+    def column(self) -> T.StructField:
+        name = self.identifier()
+        self.accept(":")
+        field = T.StructField(name, self.data_type())
+        while word := self.accept("NOT NULL", "COMMENT", "DEFAULT", "GENERATED", "PRIMARY KEY", "REFERENCES"):
+            if word == "COMMENT":
+                field.metadata = {"comment": self.string()}
+            elif word == "NOT NULL":
+                field.nullable = False
+            else:
+                raise refusal(f"{word} in the definition of a column")
+        return field
+
+
+def parse_type(text: str) -> T.DataType:
+    """Takes a type, or the columns of a struct."""
+    parser = TypeParser(text)
+    try:
+        kind = parser.data_type()
+        parser.end()
+    except ParseException:
+        if len(parser.tokens) <= 2:
+            raise
+        parser.at = 0
+        kind = T.StructType(parser.separated(parser.column))
+        parser.end()
+    return kind

@@ -1,0 +1,120 @@
+"""Values as Spark shows them: in show(), in the labels of literals, and where Sail's cast to string differs."""
+
+from __future__ import annotations
+
+import datetime
+import re
+import zoneinfo
+from typing import Any
+
+import pyarrow as pa
+from pyspark.sql import types as T
+
+from tusk._tables.errors import error
+from tusk._tables.formats.java_text import double_text, float_text
+
+MICROS = [86_400_000_000, 3_600_000_000, 60_000_000, 1_000_000]  # Of a day, an hour, a minute and a second.
+_EPOCH = datetime.datetime(1970, 1, 1, tzinfo=datetime.timezone.utc)
+
+
+def time_zone(name: str) -> datetime.tzinfo:
+    if offset := re.fullmatch(r"(?:UTC|GMT|UT)?([-+])(\d\d?):?(\d\d)?", name):
+        return datetime.timezone(int(f"{offset[1]}1") * datetime.timedelta(hours=int(offset[2]), minutes=int(offset[3] or 0)))
+    try:
+        return zoneinfo.ZoneInfo("UTC" if name == "Z" else name)
+    except (KeyError, ValueError, OSError):
+        text = f"{name!r} is no time zone: write it like Europe/Paris or +01:00."
+        raise error("IllegalArgumentException", "INVALID_CONF_VALUE.TIME_ZONE", text) from None
+
+
+def _plain_type(kind: pa.DataType) -> pa.DataType:
+    if pa.types.is_timestamp(kind) or pa.types.is_duration(kind) or pa.types.is_time64(kind):
+        return pa.int64()
+    return pa.int32() if pa.types.is_date32(kind) or str(kind) == "month_interval" else kind
+
+
+def python_values(array: Any) -> list[Any]:
+    """Times and intervals become numbers, as in literals; structs become tuples, and maps lists of pairs."""
+    if isinstance(array, pa.ChunkedArray):
+        return [value for chunk in array.chunks for value in python_values(chunk)]
+    if pa.types.is_struct(array.type):
+        rows = list(zip(*map(python_values, array.flatten()))) or [()] * len(array)
+    elif pa.types.is_nested(array.type):
+        offsets = array.offsets.to_pylist()
+        values = python_values(array.values.slice(offsets[0], offsets[-1] - offsets[0]))
+        rows = [values[start - offsets[0] : end - offsets[0]] for start, end in zip(offsets, offsets[1:])]
+    else:
+        return array.view(_plain_type(array.type)).to_pylist() if _plain_type(array.type) != array.type else array.to_pylist()
+    return [row if valid else None for row, valid in zip(rows, array.is_valid().to_pylist())]
+
+
+def _seconds(micros: int) -> str:
+    return f"{micros // 1_000_000:02}" + f".{micros % 1_000_000:06}".rstrip("0").rstrip(".")
+
+
+def _day_time(value: int, kind: T.DayTimeIntervalType) -> str:
+    text, left = "-" * (value < 0), abs(value)
+    for field in range(kind.startField, kind.endField + 1):
+        text += "" if field == kind.startField else " " if field == 1 else ":"
+        text += _seconds(left) if field == 3 else f"{left // MICROS[field]:0{2 if field else 1}}"
+        left %= MICROS[field]
+    return text
+
+
+def _calendar(months: int, days: int, micros: int) -> str:
+    def split(value: int, unit: int) -> tuple[int, int]:
+        whole = abs(value) // unit * (1 if value > 0 else -1)
+        return whole, value - whole * unit
+
+    (hours, micros), parts = split(micros, MICROS[1]), [*split(months, 12), days]
+    minutes, micros = split(micros, MICROS[2])
+    seconds = "-" * (micros < 0) + re.sub(r"^0(?=\d)", "", _seconds(abs(micros))) if micros else 0
+    pairs = zip([*parts, hours, minutes, seconds], ["years", "months", "days", "hours", "minutes", "seconds"])
+    return " ".join(f"{amount} {unit}" for amount, unit in pairs if amount) or "0 seconds"
+
+
+def _interval(value: Any, kind: T.DataType) -> str:
+    if isinstance(kind, T.CalendarIntervalType):
+        return _calendar(*value[:2], value.nanoseconds // 1000 if hasattr(value, "nanoseconds") else value[2])
+    if isinstance(kind, T.DayTimeIntervalType):
+        text = _day_time(value, kind)
+    else:
+        years, months = divmod(abs(value), 12)
+        text = "-" * (value < 0) + {(0, 0): f"{years}", (0, 1): f"{years}-{months}"}.get((kind.startField, kind.endField), f"{abs(value)}")
+    return f"INTERVAL '{text}' {kind.simpleString().upper().removeprefix('INTERVAL ')}"
+
+
+def text_of(value: Any, kind: T.DataType, zone: datetime.tzinfo | None, shown: bool = True) -> str:
+    """Takes one of python_values. What is `shown` differs from a cast in nulls and bytes."""
+
+    def inner(value: Any, kind: T.DataType) -> str:
+        return text_of(value, kind, zone, shown)
+
+    if value is None:
+        return "NULL" if shown else "null"
+    if isinstance(kind, (T.FloatType, T.DoubleType)):
+        return double_text(value) if isinstance(kind, T.DoubleType) else float_text(value)
+    if isinstance(kind, T.BooleanType):
+        return str(value).lower()
+    if isinstance(kind, T.DecimalType):
+        return f"{value:f}"
+    if isinstance(kind, T.BinaryType):
+        return f"[{value.hex(' ').upper()}]" if shown else value.decode(errors="replace")
+    if isinstance(kind, T.DateType):
+        return str(_EPOCH.date() + datetime.timedelta(value))
+    if isinstance(kind, (T.TimestampType, T.TimestampNTZType, T.TimeType)):
+        moment = _EPOCH + datetime.timedelta(microseconds=value // 1000 if isinstance(kind, T.TimeType) else value)
+        moment = moment.astimezone(zone) if isinstance(kind, T.TimestampType) else moment
+        time = f"{moment:%H:%M}:{_seconds(moment.second * 1_000_000 + moment.microsecond)}"
+        return time if isinstance(kind, T.TimeType) else f"{moment.date()} {time}"
+    if isinstance(kind, (T.DayTimeIntervalType, T.YearMonthIntervalType, T.CalendarIntervalType)):
+        return _interval(value, kind)
+    if isinstance(kind, T.ArrayType):
+        return f"[{', '.join(inner(each, kind.elementType) for each in value)}]"
+    if isinstance(kind, T.MapType):
+        return "{%s}" % ", ".join(f"{inner(key, kind.keyType)} -> {inner(each, kind.valueType)}" for key, each in value)
+    if isinstance(kind, T.StructType):
+        return "{%s}" % ", ".join(inner(each, field.dataType) for each, field in zip(value, kind))
+    if isinstance(kind, T.VariantType):
+        return T.VariantVal(*value).toJson(str(zone))
+    return inner(value, kind.sqlType()) if isinstance(kind, T.UserDefinedType) else str(value)
