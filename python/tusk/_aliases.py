@@ -9,11 +9,12 @@ from __future__ import annotations
 import importlib
 import sys
 from functools import partial
-from importlib.machinery import ModuleSpec
+from importlib.machinery import ModuleSpec, SourceFileLoader
+from importlib.util import spec_from_file_location
 from types import ModuleType
 from typing import Any, NoReturn
 
-from tusk.errors import needs_spark
+from tusk.errors import PySparkRuntimeError, needs_spark
 
 _SAME = (
     "accumulators broadcast conf context errors files rdd resultiterable sql statcounter status storagelevel "
@@ -25,7 +26,6 @@ OUR_MODULES = {
     **{f"pyspark.core.{name}": f"tusk.{name}" for name in ("broadcast", "context", "files", "rdd", "status")},
     "pyspark.core": "tusk",
     "pyspark.cloudpickle": "tusk_cloudpickle",
-    "pyspark.errors.exceptions.captured": "tusk.errors",
     "pyspark.shell": "tusk.shell",
     "pyspark.sql.context": "tusk.sql",
     "pyspark.sql.session": "tusk.sql",
@@ -61,9 +61,12 @@ _SPARKS_NAMES = {
     "pyspark.taskcontext": "ResourceInformation",
 }
 
-# What `import *` gives. Names such as sum and max are left out: they would hide Python's own.
+_NOT_OF_CLIENT = ("pyspark.ml", "pyspark.pandas", "pyspark.pipelines", "pyspark.streaming")
+
+# What `import *` gives without the client. Names such as sum and max are left out: they would hide Python's own.
 _STARRED = {
-    "pyspark.sql": "SparkSession SQLContext HiveContext DataFrame Column Row Window",
+    "pyspark.sql": "SparkSession SQLContext HiveContext DataFrame Column Row Window WindowSpec GroupedData Catalog "
+    "DataFrameNaFunctions DataFrameReader DataFrameStatFunctions DataFrameWriter",
     "pyspark.sql.functions": "col lit udf when expr avg mean count desc asc explode split lower upper concat",
     "pyspark.sql.types": "Row StructType StructField ArrayType MapType StringType IntegerType LongType FloatType "
     "DoubleType BooleanType DateType TimestampType",
@@ -74,12 +77,31 @@ class StandIn(type):
     """Stand-ins are classes, and exceptions at that, so that annotations, isinstance and `except` take them."""
 
     def __call__(cls, *args: Any, **kwargs: Any) -> NoReturn:
+        if cls.__name__.startswith("pyspark.sql.") and (why := _client().problem()):
+            raise PySparkRuntimeError(why)
         raise needs_spark(cls.__name__)
 
     def __getattr__(cls, name: str) -> Any:
         if name.startswith("_"):
             raise AttributeError(f"{cls.__name__} has no attribute {name}")
         return StandIn(f"{cls.__name__}.{name}", (Exception,), {})
+
+
+def _client() -> Any:
+    """RDD programs never get here, and so do not pay for the import."""
+    return importlib.import_module("tusk._tables.client_modules")
+
+
+def _from_client(module: str, name: str) -> Any:
+    """Returns what the DataFrame client has under this name, or None."""
+    client = _client()
+    if module not in client.SHARED and f"{module}.{name}" not in client.HOMES or client.problem():
+        return None
+    client.merge_basics()
+    if module not in client.SHARED:
+        return getattr(importlib.import_module(client.HOMES[f"{module}.{name}"]), name)
+    client.merge(module)
+    return vars(sys.modules[module]).get(name)
 
 
 def _is_listed_module(name: str) -> bool:
@@ -89,6 +111,11 @@ def _is_listed_module(name: str) -> bool:
 
 def missing_name(module: str, name: str) -> Any:
     """The __getattr__ of `pyspark` and of the modules below it."""
+    if name == "__all__" or not name.startswith("__") and not _is_listed_module(f"{module}.{name}"):
+        if (found := _from_client(module, name)) is not None:
+            return found
+        if name == "__all__" and module in _STARRED:
+            return _STARRED[module].split()
     if not name.startswith("_"):
         if _is_listed_module(f"{module}.{name}"):
             return importlib.import_module(f"{module}.{name}")
@@ -102,6 +129,13 @@ def missing_name(module: str, name: str) -> Any:
     raise AttributeError(f"module {module!r} has no attribute {name!r}")
 
 
+class _ClientLoader(SourceFileLoader):
+    def exec_module(self, module: ModuleType) -> None:
+        super().exec_module(module)
+        if module.__name__ == "pyspark.sql.connect":
+            _client().import_connect()
+
+
 class Aliases:
     """A finder and loader for sys.meta_path."""
 
@@ -109,6 +143,10 @@ class Aliases:
         parent = name.rpartition(".")[0]
         if not name.startswith("pyspark."):
             return None
+        if name not in OUR_MODULES and not name.startswith(_NOT_OF_CLIENT) and not _client().problem():
+            if path := _client().path_of(name):
+                _client().merge_basics()
+                return spec_from_file_location(name, path, loader=_ClientLoader(name, path))
         if parent.replace(".core.", ".") in _SPARKS_NAMES and not _is_listed_module(name):
             return None
         loader: Any = self
@@ -119,9 +157,7 @@ class Aliases:
 
     def exec_module(self, module: ModuleType) -> None:
         name, names = module.__name__, vars(module)
-        if name in OUR_MODULES:
-            ours = vars(importlib.import_module(OUR_MODULES[name]))
+        if name in OUR_MODULES or name == "pyspark.errors.exceptions.captured":
+            ours = vars(importlib.import_module(OUR_MODULES.get(name, "tusk.errors")))
             names.update(item for item in ours.items() if item[0][0] != "_" or item[0] == "__version__")
-        if name in _STARRED:
-            names["__all__"] = _STARRED[name].split()
         names["__getattr__"] = partial(missing_name, name)

@@ -12,6 +12,8 @@ from typing import Any
 
 import tusk_cloudpickle
 
+from tusk.errors import PySparkNotImplementedError
+
 BATCH_BYTES = 64 << 10
 # Small records take some twenty times more room as objects than pickled, so their number is limited too.
 BATCH_RECORDS = 1024
@@ -25,7 +27,7 @@ def dumps(value: Any, pickler: type = tusk_cloudpickle.Pickler) -> bytes:
         with io.BytesIO() as file:
             pickler(file, protocol=5).dump(value)
             return file.getvalue()
-    except (pickle.PickleError, MemoryError):
+    except (pickle.PickleError, MemoryError, PySparkNotImplementedError):
         raise
     except Exception as error:
         raise pickle.PicklingError(f"Could not serialize object: {type(error).__name__}: {error}") from None
@@ -44,6 +46,20 @@ def dumps_for_tasks(value: Any, what: str, needed: list[Any]) -> bytes:
     if len(data) > MAX_MESSAGE_BYTES:
         raise ValueError(f"{what} has {len(data) >> 20} MB, and 1000 can be sent: read the data from files")
     return data
+
+
+def dumps_for_queries(value: Any) -> bytes:
+    """Pickles a function for Sail, which cannot ask the driver for anything."""
+    _follow_users_cloudpickle()
+    _pickling.for_queries = True
+    try:
+        return dumps(value)
+    finally:
+        del _pickling.for_queries
+
+
+def is_for_queries() -> bool:
+    return hasattr(_pickling, "for_queries")
 
 
 def _follow_users_cloudpickle() -> None:

@@ -20,7 +20,7 @@ def is_ours(frame: FrameType) -> bool:
     package = str(frame.f_globals.get("__name__")).partition(".")[0]
     if (package, frame.f_code.co_name) == ("code", "runcode"):  # It runs the lines of `tusk pyspark`.
         return True
-    return package in ("tusk", "tusk_cloudpickle") or frame.f_code.co_filename.startswith(PACKAGE + os.sep)
+    return package in ("tusk", "tusk_cloudpickle", "pyspark") or frame.f_code.co_filename.startswith(PACKAGE + os.sep)
 
 
 def _users_frames(trace: TracebackType | None) -> TracebackType | None:

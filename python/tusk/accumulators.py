@@ -7,8 +7,9 @@ import threading
 import weakref
 from typing import Any, Generic, TypeVar
 
+from tusk._pickling import is_for_queries
 from tusk._worker.task import Task
-from tusk.errors import PySparkRuntimeError
+from tusk.errors import PySparkRuntimeError, needs_spark
 
 T = TypeVar("T")
 
@@ -54,6 +55,8 @@ class Accumulator(Generic[T]):
         _registry()[aid] = self
 
     def __reduce__(self) -> tuple:
+        if is_for_queries():
+            raise needs_spark("An accumulator in a UDF")
         return _find, (self.aid, self.accum_param.zero(self._value), self.accum_param)
 
     @property

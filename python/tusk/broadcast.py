@@ -7,7 +7,7 @@ import weakref
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
-from tusk._pickling import dumps_for_tasks, note_needed
+from tusk._pickling import dumps_for_tasks, is_for_queries, note_needed
 from tusk._worker.task import Task, current_task
 from tusk.errors import PySparkRuntimeError
 
@@ -38,6 +38,8 @@ class Broadcast(Generic[T]):
             if not self._drop.alive:
                 raise self._gone()
             return pickle.loads(self._data)
+        if hasattr(self, "_data"):  # It has come with a UDF.
+            return pickle.loads(self._data)
         task = current_task()
         known = _loaded.get(self._id)
         value = known[0] if known else pickle.loads(task.ask("broadcast", self._id, self._size)[0])
@@ -55,10 +57,12 @@ class Broadcast(Generic[T]):
         self._data = b""
         self.__dict__.pop("value", None)
 
-    def __getstate__(self) -> dict[str, int]:
+    def __getstate__(self) -> dict[str, Any]:
         self._refuse_in_tasks("reduced")
         if not self._drop.alive or self._link.ended:
             raise self._gone()
+        if is_for_queries():
+            return {"_id": self._id, "_data": self._data}
         note_needed(self)
         self._kept.add(self._id)
         return {"_id": self._id, "_size": self._size}

@@ -94,6 +94,7 @@ class SparkContext(Sources):
         self._broadcasts: set[int] = set()
         self._checkpoint_folder: str | None = None
         self._to_checkpoint: weakref.WeakSet[Core] = weakref.WeakSet()
+        self._at_stop: list[Callable[[], None]] = []  # They are called in reverse order.
         self._log_levels: dict[str, str] = {}  # By the name of a logger of log4j.
         with self._lock:
             self._replace_that_of_shell()
@@ -185,6 +186,8 @@ class SparkContext(Sources):
             if self._is_active():
                 SparkContext._active_spark_context = None
                 local_properties().clear()
+                while self._at_stop:
+                    self._at_stop.pop()()
                 self._driver.stop(error)
 
     def __enter__(self) -> SparkContext:

@@ -2,7 +2,10 @@
 
 
 class PySparkException(Exception):
-    """The base of all exceptions here."""
+    """The base of all exceptions here. Once tables are used, each is also the DataFrame client's class of its name."""
+
+    __init__, __str__ = Exception.__init__, Exception.__str__
+    _errorClass = _messageParameters = None
 
 
 class PySparkRuntimeError(PySparkException, RuntimeError):
@@ -38,6 +41,6 @@ PythonException = SparkException  # Where a function has raised, the message hol
 
 def needs_spark(what: str) -> PySparkNotImplementedError:
     return PySparkNotImplementedError(
-        f"{what} is not part of Tusk, which has RDDs only: run the program with stock Spark on this cluster, "
+        f"{what} is not part of Tusk: run the program with stock Spark on this cluster, "
         "by `pip install pyspark` and `spark-submit --master yarn program.py` with HADOOP_CONF_DIR set"
     )

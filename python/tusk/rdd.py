@@ -23,8 +23,10 @@ class RDD(Output, Generic[T]):
         """The stage of the next mapPartitions runs all its tasks at a time: see BarrierTaskContext."""
         return RDDBarrier(self)
 
-    def toDF(self, schema: Any = None, sampleRatio: float | None = None) -> NoReturn:
-        raise needs_spark("Spark SQL (toDF)")
+    def toDF(self, schema: Any = None, sampleRatio: float | None = None) -> Any:
+        from tusk.sql import SparkSession
+
+        return (SparkSession.getActiveSession() or SparkSession(self.ctx)).createDataFrame(self, schema, sampleRatio)
 
     def withResources(self, profile: Any) -> NoReturn:
         raise needs_spark("A resource profile")

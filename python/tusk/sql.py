@@ -1,4 +1,4 @@
-"""SparkSession, as far as programs use it to get their SparkContext. The rest of Spark SQL says where to go."""
+"""SparkSession. It is only a SparkContext and its settings until the program uses a table."""
 
 from __future__ import annotations
 
@@ -6,19 +6,19 @@ from functools import cached_property
 from typing import Any, ClassVar, NoReturn
 
 from tusk._row import Row
+from tusk._tables.settings import default_of
 from tusk.conf import SparkConf
 from tusk.context import SparkContext
 from tusk.errors import PySparkRuntimeError, needs_spark
 
 __all__ = ["HiveContext", "Row", "SQLContext", "SparkSession"]
 
-# What PySpark's SparkSession and SQLContext have beyond ours. Any other name is a typing error.
-_OF_SPARK_SQL = (
-    "_jsparkSession addArtifact addArtifacts addTag cacheTable catalog clearCache clearProgressHandlers clearTags "
-    "client copyFromLocalToFs createDataFrame createExternalTable dataSource dropTempTable emptyDataFrame getTags "
-    "interruptAll interruptOperation interruptTag profile range read readStream registerDataFrameAsTable "
-    "registerFunction registerJavaFunction registerProgressHandler removeProgressHandler removeTag sql streams table "
-    "tableNames tables tvf udf udtf uncacheTable"
+# What PySpark's SparkSession has beyond this file. Any other name is a typing error.
+_OF_TABLES = "_client _parse_ddl catalog createDataFrame emptyDataFrame range read sql table tvf udf".split()
+_ONLY_IN_SPARK = (
+    "_jsparkSession addArtifact addArtifacts addTag clearProgressHandlers clearTags client copyFromLocalToFs dataSource "
+    "getTags interruptAll interruptOperation interruptTag profile readStream registerJavaFunction "
+    "registerProgressHandler removeProgressHandler removeTag streams udtf"
 ).split()
 
 
@@ -64,7 +64,8 @@ class RuntimeConfig(SparkConf):
     """spark.conf: a copy of the context's settings, in which programs set keys of Spark SQL."""
 
     def get(self, key: str, defaultValue: str | None = None, *, default: str | None = None) -> Any:
-        return super().get(key, default if defaultValue is None else defaultValue)
+        given = default if defaultValue is None else defaultValue
+        return super().get(key, default_of(key) if given is None else given)
 
     def set(self, key: str, value: Any) -> SparkConf:
         return super().set(key, _as_text(value))
@@ -88,6 +89,16 @@ class SparkSession:
         conf = RuntimeConfig(loadDefaults=False)
         conf.setAll(self.sparkContext.getConf().getAll())
         return conf
+
+    @property
+    def _tables(self) -> Any:
+        from tusk._tables.start import start
+
+        with SparkContext._lock:
+            # A notebook's `spark` follows its `sc` to a new context.
+            if vars(self).get("_started", [None])[0] is not self.sparkContext._link:
+                self._started = self.sparkContext._link, start(self)
+            return self._started[1]
 
     @classmethod
     def getActiveSession(cls) -> SparkSession | None:
@@ -118,7 +129,9 @@ class SparkSession:
     def __getattr__(self, name: str) -> Any:
         if name in ("_jsc", "_jvm"):
             return getattr(self.sparkContext, name)
-        if name in _OF_SPARK_SQL:
+        if name in _OF_TABLES:
+            return getattr(self._tables, name)
+        if name in _ONLY_IN_SPARK:
             raise needs_spark(f"Spark SQL (spark.{name})")
         return object.__getattribute__(self, name)
 
@@ -133,6 +146,27 @@ class SQLContext(SparkSession):
     @classmethod
     def getOrCreate(cls, sc: SparkContext) -> SQLContext:
         return cls(sc)
+
+    @property
+    def _tables(self) -> Any:
+        return self.sparkSession._tables
+
+    def registerDataFrameAsTable(self, df: Any, tableName: str) -> None:
+        df.createOrReplaceTempView(tableName)
+
+    def registerFunction(self, name: str, f: Any, returnType: Any = None) -> Any:
+        return self.udf.register(name, f, returnType)
+
+    def tables(self, dbName: str | None = None) -> Any:
+        return self.sql("SHOW TABLES" + (f" IN {dbName}" if dbName else ""))
+
+    def tableNames(self, dbName: str | None = None) -> list[str]:
+        return [table.name for table in self.catalog.listTables(dbName)]
+
+    def __getattr__(self, name: str) -> Any:
+        if name in ("cacheTable", "clearCache", "createExternalTable", "dropTempTable", "uncacheTable"):
+            return getattr(self.catalog, name.replace("TempTable", "TempView"))
+        return super().__getattr__(name)
 
     def setConf(self, key: str, value: Any) -> None:
         self.sparkSession.conf.set(key, value)

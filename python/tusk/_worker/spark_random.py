@@ -1,4 +1,4 @@
-"""The random number by which Spark's repartition chooses where a task begins to deal out its records."""
+"""Spark's generator of random numbers. Its repartition, its samples of tables and rand() use it."""
 
 from __future__ import annotations
 
@@ -23,16 +23,28 @@ def _murmur3(data: bytes, seed: int) -> int:
     return seed
 
 
-def first_below(bound: int, seed: int) -> int:
-    """Returns what `new XORShiftRandom(seed).nextInt(bound)` does."""
-    data = struct.pack(">q", seed)
-    low = _murmur3(data, _SCALAS_SEED)
-    state = _murmur3(data, low) << 32 | low
-    while True:
+class XorShiftRandom:
+    def __init__(self, seed: int) -> None:
+        data = struct.pack(">Q", seed & _64_BITS)
+        low = _murmur3(data, _SCALAS_SEED)
+        self._state = _murmur3(data, low) << 32 | low
+
+    def next_bits(self, count: int) -> int:
+        state = self._state
         state ^= state << 21 & _64_BITS
         state ^= state >> 35
-        state ^= state << 4 & _64_BITS
-        drawn = state & (1 << 31) - 1
+        self._state = state ^ state << 4 & _64_BITS
+        return self._state & (1 << count) - 1
+
+    def next_double(self) -> float:
+        return ((self.next_bits(26) << 27) + self.next_bits(27)) / (1 << 53)
+
+
+def first_below(bound: int, seed: int) -> int:
+    """Returns what `new XORShiftRandom(seed).nextInt(bound)` does."""
+    generator = XorShiftRandom(seed)
+    while True:
+        drawn = generator.next_bits(31)
         if bound & bound - 1 == 0:
             return bound * drawn >> 31
         if drawn - drawn % bound + bound <= 1 << 31:  # Java draws again rather than prefer small numbers.

@@ -22,6 +22,8 @@ class Field(NamedTuple):
     origin: int = 0  # After a Renumber, the number that the column had at first.
     side: Frame | None = None  # Where a join has the same column twice, the input that this one came from.
 
+    label: str = ""  # The text of the expression that made it, whatever its alias is.
+
     @property
     def identity(self) -> int:
         return self.origin or self.column.value

@@ -20,12 +20,13 @@ from tusk._tables.functions.casts import with_implicit_casts
 from tusk._tables.functions.labels import call_label
 from tusk._tables.functions.registry import FUNCTIONS, Call
 from tusk._tables.plan import data_types as D
-from tusk._tables.plan.expressions import Expr, PythonFunction, SortKey, case, field_of, literal, new_number, test, window
+from tusk._tables.plan.expressions import Expr, PythonFunction, SortKey, aggregate, call, case, field_of, literal, new_number, test, window
 from tusk._tables.syntax import tree
 from tusk._tables.syntax.tree import Function, Name, Syntax
 
 _WITHOUT_PARENTHESES = {"current_date", "current_timestamp", "current_user", "user", "session_user", "grouping__id"}
 _AGGREGATE_UDFS = {value for name, value in vars(PythonEvalType).items() if "GROUPED_AGG" in name}
+AGGREGATES = {"count", "sum", "avg", "mean", "min", "max", "first", "last", "stddev", "variance", "median"}
 _SELF_LABELLED = {"typed-literal", "array-literal", "window"}
 
 
@@ -36,6 +37,7 @@ class Resolver:
         self.scope, self.session, self.plan_subquery = scope, scope.session, plan_subquery
         self.parameters = parameters or {}
         self.windows: Mapping[str, tree.Window] = {}
+        self.inputs: Resolver | None = None  # In HAVING, an aggregate's arguments prefer the input to the aliases.
         self._variables: dict[str, Expr] = {}
         self._prefer, self._in_template = -1, False
 
@@ -209,7 +211,8 @@ class Resolver:
         elif name in ("==", "=", "<=>") and all(arg.kind == "name" for arg in item.args):  # As in df.a == df.a.
             args = [self.but(_prefer=side).resolve(arg) for side, arg in enumerate(item.args)]
         else:
-            args = [self.resolve(arg) for arg in self.expanded(item.args)]
+            inner = self.inputs if self.inputs and name in AGGREGATES else self
+            args = [inner.resolve(arg) for arg in self.expanded(item.args)]
         if name.startswith("sail_") and self._in_template:
             return self.session.signatures.call(name[5:], args)
         use = Call(self, function, args, [self.sort_key(key) for key in function.within_group])
@@ -225,7 +228,7 @@ class Resolver:
         label = call_label(name, [new if callable(old) else old for old, new in zip(args, use.args)], function.distinct)
         if function.where is not None:
             condition = self.condition(function.where)
-            found, label = found.rewritten(lambda part: _filtered(part, condition)), f"{label} FILTER (WHERE {condition.label})"
+            found, label = only_where(found, condition), f"{label} FILTER (WHERE {condition.label})"
         return _fresh(found, label)
 
     def _window(self, item: Syntax) -> Expr:
@@ -273,12 +276,19 @@ def _fresh(expr: Expr, label: str) -> Expr:
     return expr.but(label=label, given_name="", field=None, cast_of="")
 
 
-def _filtered(part: Expr, condition: Expr) -> Expr | None:
-    if part.kind != "aggregate":
-        return None
-    if part.value[0] in ("first", "last") and not part.args[1].value:
-        raise refusal(f"{part.value[0]} with FILTER")
-    return part.with_args([case(condition, arg) if at == 0 or not arg.is_constant else arg for at, arg in enumerate(part.args)])
+def only_where(expr: Expr, condition: Expr) -> Expr:
+    """Makes the aggregate functions in it skip the rows that fail the condition."""
+
+    def rule(part: Expr) -> Expr | None:
+        if part.kind != "aggregate":
+            return None
+        if part.value[0] in ("first", "last"):  # An array tells a null in a chosen row from a row that was skipped.
+            if not part.args[1].value:
+                boxed = case(condition, call("array", T.ArrayType(part.type), part.args[0]))
+                return call("get", part.type, aggregate(part.value[0], boxed.type, boxed, literal(True)), literal(0))
+        return part.with_args([arg if at and arg.is_constant else case(condition, arg) for at, arg in enumerate(part.args)])
+
+    return expr.rewritten(rule)
 
 
 def _window_label(keys: Sequence[Expr], order: Sequence[SortKey], rows: bool, ends: Sequence[Any]) -> str:

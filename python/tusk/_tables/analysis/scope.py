@@ -33,7 +33,7 @@ class Scope:
         for count in range(min(len(parts), 4), 0, -1):
             found = [f for f in fields if self.equal([*f.qualifier, f.name][-count:], parts[:count])]
             if found:
-                return list({field.column.value: field for field in found}.values()), count
+                return list({field.column: field for field in found}.values()), count
         return [], 0
 
     def _of_frame(self, name: Name, prefer: int) -> tuple[Field, int] | None:

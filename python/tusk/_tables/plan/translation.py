@@ -30,6 +30,7 @@ class Target(NamedTuple):
     tasks: int
     small: bool  # The inputs are small, and all of a Layout is kept.
     on_workers: bool = False
+    explains: bool = False  # The query is only shown.
 
 
 Needed = frozenset[int]
@@ -44,8 +45,8 @@ def numbers(exprs: Iterable[Expr]) -> Needed:
 class Translation:
     """Each method fills the message `out` with a relation that has at least the needed columns."""
 
-    def __init__(self, target: Target, substitute: Substitute, size: Callable[[Node], int], labels: bool = False):
-        self.target, self._substitute, self._size, self._labels = target, substitute, size, labels
+    def __init__(self, target: Target, substitute: Substitute, size: Callable[[Node], int]) -> None:
+        self.target, self._substitute, self._size = target, substitute, size
         self.writer = ExpressionWriter(self._subquery)
         self.scans: list[nodes.Scan] = []
         self._has_statistics = True
@@ -105,12 +106,12 @@ class Translation:
         return project.input
 
     def _named(self, expr: Expr, name: str, out: Any) -> None:
-        if self._labels:  # Sail's plans show an inner alias, and only a number for the outer one.
+        if self.target.explains:  # Sail's plans show an inner alias, and only a number for the outer one.
             out.alias.name.append(name)
             out = out.alias.expr
         self.writer.named(expr, name, out)
 
-    def _columns(self, needed: Needed, values: Iterable[tuple[Expr, Expr]], out: Any) -> tuple[Any, Needed]:
+    def columns(self, needed: Needed, values: Iterable[tuple[Expr, Expr]], out: Any) -> tuple[Any, Needed]:
         """Computes those of the values that are needed. Returns the place for the input, and what is needed of it."""
         computed = {column.value: expr for column, expr in values if column.value in needed}
         pairs = [(name_of(number), computed.get(number) or _reference(number)) for number in sorted(needed)]
@@ -128,7 +129,7 @@ class Translation:
         values = [pair for pair in node.values if pair[0].value in needed]
         counts_rows = any(expr.kind in ("window", "volatile") for _, expr in values)
         if values:
-            out, needed = self._columns(needed, [(column, self._untied(expr, child)) for column, expr in values], out)
+            out, needed = self.columns(needed, [(column, self._untied(expr, child)) for column, expr in values], out)
         if self.target.tasks == 1 and any(expr.kind == "volatile" for _, expr in values):
             return self.in_order(child, needed, child.layout.order, out, guard=True)
         self.node(child, needed, out, () if counts_rows else filters)
@@ -156,7 +157,7 @@ class Translation:
             for condition in filters
             if condition.columns <= old.keys()
         ]
-        out, needed = self._columns(needed, node.values, out)
+        out, needed = self.columns(needed, node.values, out)
         self.node(node.children[0], needed, out, below)
 
     def _filter(self, node: nodes.Filter, needed: Needed, out: Any, filters: Sequence[Expr]) -> None:
@@ -225,7 +226,7 @@ class Translation:
     def _union(self, node: nodes.Union, needed: Needed, out: Any, filters: Sequence[Expr]) -> None:
         def write(first: int, end: int, out: Any) -> None:
             if end - first == 1:
-                below, wanted = self._columns(needed, zip(node.outputs, node.sides[first]), out)
+                below, wanted = self.columns(needed, zip(node.outputs, node.sides[first]), out)
                 return self.node(node.children[first], wanted, below)
             out.set_op.set_op_type, out.set_op.is_all = "SET_OP_TYPE_UNION", True
             write(first, (first + end) // 2, out.set_op.left_input)

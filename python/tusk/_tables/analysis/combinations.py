@@ -1,0 +1,130 @@
+"""Joins and set operations."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from pyspark.sql import types as T
+
+from tusk._tables.analysis.frames import Field, Frame
+from tusk._tables.analysis.projections import Columns, Groups, Item, columns_of, distinct, filtered, project, row_number
+from tusk._tables.analysis.resolver import Resolver
+from tusk._tables.analysis.subqueries import simplified
+from tusk._tables.errors import analysis_error, quoted, refusal
+from tusk._tables.plan import data_types as D
+from tusk._tables.plan import nodes
+from tusk._tables.plan.expressions import Expr, SortKey, column_for, conjuncts, joined, literal, new_column
+from tusk._tables.plan.nodes import Layout
+from tusk._tables.syntax.tree import Name, Syntax
+
+
+def _layout(left: nodes.Node, right: nodes.Node, how: str, condition: Expr | None) -> Layout:
+    """Spark merges sorted inputs, unless it knows that one is small: then the rows keep the order of the other."""
+    pairs = [part.args for part in conjuncts(condition or literal(True)) if part.value == "=="]
+    side = right if how == "right" else left
+    keys = [SortKey(arg) for pair in pairs for arg in pair if arg.kind == "column" and arg.value in side.columns]
+    sized = [all(each.source.has_size for each in nodes.all_nodes(node) if isinstance(each, nodes.Scan)) for node in (left, right)]
+    if how in ("semi", "anti"):
+        return Layout((*(() if sized[1] else keys), *left.layout.order))
+    first, second = (right, left) if how == "right" or how == "inner" and sized == [True, False] else (left, right)
+    return Layout((*(keys if how == "full" or not any(sized) else ()), *first.layout.order, *second.layout.order))
+
+
+def join(resolver: Resolver, left: Frame, right: Frame, how: str, on: Syntax | Sequence[str] | None) -> Frame:
+    if left.node.columns & right.node.columns:
+        right = right.renumbered()
+    sides = [[field._replace(side=frame) for field in frame.fields] for frame in (left, right)]
+    both, pairs = Frame(left.node, [*sides[0], *sides[1]], (), [*left.hidden, *right.hidden]), []
+    if on is None or isinstance(on, Syntax):
+        condition = on and simplified(resolver.within(both).condition(on))
+    else:
+        pairs = [[resolver.within(None, side).scope.field(Name((name,))) for side in sides] for name in on]
+        condition = joined("and", [resolver.call("=", a.column, b.column) for a, b in pairs])
+    if condition is not None and condition.kinds & {"window", "volatile", "row_id", "aggregate"}:
+        raise refusal(f"The condition {condition.label} in a join")
+    if condition is not None and "python" in condition.kinds and how == "inner":
+        return filtered(resolver, join(resolver, left, right, how, None), condition) if not pairs else both
+    condition = condition or (None if how == "inner" else literal(True))
+    node = nodes.Join(left.node, right.node, how, condition, _layout(left.node, right.node, how, condition))
+    lefts = [field.nullable() if how in ("right", "full") else field for field in sides[0]]
+    rights = [field.nullable() if how in ("left", "full") else field for field in sides[1] if how not in ("semi", "anti")]
+    hidden = [field for field in both.hidden if field.side and field.column.value in node.columns]
+    frame = Frame(node, [*lefts, *rights], [left, right], hidden)
+    if not pairs:
+        return frame
+    keys = [pair[how == "right"] for pair in pairs]
+    if how == "full":
+        columns = columns_of(resolver, frame)
+        merged = columns.of([resolver.call("coalesce", a.column, b.column).but(nullable=True) for a, b in pairs])
+        keys, node = [Field(pair[0].name, column) for pair, column in zip(pairs, merged)], columns.node  # type: ignore[assignment]
+    used = {field.column for pair in pairs for field in pair}
+    return frame.showing([*keys, *(field for field in frame.fields if field.column not in used)], node)
+
+
+def _by_name(resolver: Resolver, left: Frame, right: Frame, allow_missing: bool) -> tuple[Frame, Frame]:
+    fold = resolver.session.settings.fold
+    sides = [{fold(field.name): field for field in frame.fields} for frame in (left, right)]
+    names = [field.name for field in {**sides[1], **sides[0]}.values()]
+    names = [*left.names, *(name for name in names if fold(name) not in sides[0])]
+    if not allow_missing and (odd := sides[0].keys() ^ sides[1].keys()):
+        raise analysis_error("UNRESOLVED_COLUMN_AMONG_FIELD_NAMES", f"Only one side of unionByName has {quoted(min(odd))}.")
+    for name in sides[0].keys() & sides[1].keys():
+        a, b = (side[name].column.type for side in sides)
+        if D.contains(a, T.StructType) and not D.same(a, b):
+            raise refusal(f"unionByName of different structs in {quoted(name)}")
+    left, right = (
+        project(resolver, frame, [Item(side[fold(name)].column if fold(name) in side else literal(None), [name]) for name in names])
+        for frame, side in zip((left, right), sides)
+    )
+    return left, right
+
+
+def union(resolver: Resolver, frames: Sequence[Frame]) -> Frame:
+    first, counts = frames[0], [len(frame.fields) for frame in frames]
+    if len(set(counts)) > 1:
+        raise analysis_error("NUM_COLUMNS_MISMATCH", f"The inputs have different numbers of columns: {counts[0]} and {counts[-1]}.")
+    outputs = []
+    for at, group in enumerate(zip(*(frame.columns for frame in frames))):
+        if (kind := D.widest((column.type for column in group), resolver.session.settings.ansi)) is None:
+            kinds = " and ".join(D.sql_name(column.type) for column in group)
+            raise analysis_error("INCOMPATIBLE_COLUMN_TYPE", f"Column {at + 1} of the inputs has the types {kinds}.")
+        outputs.append(new_column(kind, any(column.nullable for column in group), group[0].label))
+    children, sides, offset = [], [], 0
+    for frame in frames:  # The partitions of one input follow those of the one before.
+        columns, layout = columns_of(resolver, frame), frame.node.layout
+        partition = resolver.call("+", layout.partition or literal(0), literal(offset))
+        plain = layout.of_input and len(layout.order) <= 2 and layout.order[-1].expr.type == D.LONG
+        position = layout.order[-1].expr if plain else row_number() if layout.order else literal(0, D.LONG)
+        sides.append(columns.of([*(resolver.cast(old, new.type) for old, new in zip(frame.columns, outputs)), partition, position]))
+        children.append(columns.node)
+        offset += layout.partitions
+    partition, position = new_column(D.INT, False), new_column(D.LONG, False)
+    layout = Layout((SortKey(partition), SortKey(position)), 0, all(f.node.layout.of_input for f in frames), False, partition, offset)
+    fields = (f._replace(column=column, origin=f.identity, qualifier=()) for f, column in zip(first.fields, outputs))
+    return Frame(nodes.Union(children, sides, [*outputs, partition, position], layout), fields, [first])
+
+
+def set_operation(resolver: Resolver, operator: str, left: Frame, right: Frame, keeps_duplicates: bool, by_name: bool = False, allow_missing: bool = False) -> Frame:
+    if by_name:
+        left, right = _by_name(resolver, left, right, allow_missing)
+    if operator == "union":
+        frame = union(resolver, [left, right])
+        return frame if keeps_duplicates else distinct(resolver, frame)
+
+    def marked(frame: Frame, mark: int) -> Frame:
+        node = nodes.Compute(frame.node, [(column := column_for(literal(mark)), literal(mark))])
+        return Frame(node, [*frame.fields, Field("side", column)], [frame])
+
+    # Counting each row on both sides treats nulls as equal, which a join would not.
+    frame = union(resolver, [marked(left, 1), marked(right, 0)])
+    *fields, side = frame.fields
+    groups = Groups(resolver, frame, [field.column for field in fields])
+    if operator == "intersect":
+        copies = "least(sum($0), count(*) - sum($0))"
+    else:
+        copies = "2 * sum($0) - count(*)" if keeps_duplicates else "if(sum($0) = count(*), 1, 0)"
+    count = groups.after(resolver.sql(copies, side.column))
+    columns = Columns(nodes.Filter(groups.frame().node, resolver.sql("$0 > 0", count)), True)
+    if keeps_duplicates:
+        columns.exploded(resolver.sql("explode(array_repeat(0, $0))", count))
+    return Frame(columns.node, fields, [left])

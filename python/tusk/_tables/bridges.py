@@ -1,0 +1,107 @@
+"""Between RDDs and tables, by files in the session's scratch folder. No row passes through the program's process."""
+
+from __future__ import annotations
+
+import functools
+import threading
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Any
+
+from pyspark.sql import types as T
+
+from tusk._tables.analysis.frames import Frame
+from tusk._tables.client_modules import in_tasks
+from tusk._tables.files import file_systems
+from tusk._tables.files.listing import File
+from tusk._tables.files.scans import Files, Part
+from tusk._tables.files.writes import write_files
+from tusk._tables.formats import format_of
+from tusk._tables.formats.base import Split
+from tusk._tables.plan.data_types import stored
+from tusk._tables.rdd_rows import read_rows, write_rows
+from tusk.errors import PySparkValueError
+from tusk.rdd import RDD
+
+if TYPE_CHECKING:
+    from tusk._tables.session import Session
+
+
+def _plain(schema: T.StructType) -> T.StructType:
+    return T.StructType([T.StructField(f"c{at}", stored(field.dataType)) for at, field in enumerate(schema)])
+
+
+class _FromRdd(Files):
+    """The RDD is computed once, for the first query that needs it."""
+
+    has_size = False
+
+    def __init__(self, session: Session, rdd: RDD, schema: T.StructType, wraps: bool) -> None:
+        self._rdd, self._wraps, self._count, self._lock = rdd, wraps, max(rdd.getNumPartitions(), 1), threading.Lock()
+        super().__init__(session, "parquet", [], {}, _plain(schema), False)
+        self.schema = schema
+
+    def describe(self) -> str:
+        return "Scan ExistingRDD"
+
+    def partitions(self) -> int:
+        return self._count
+
+    def _planned(self, files: Sequence[File]) -> list[Part]:
+        files = sorted(files, key=lambda file: (len(file.entry.uri), file.entry.uri))
+        return [[(Split(f.entry.uri, 0, f.entry.size, f.entry.size, f.entry.modified_ms), ())] for f in files]
+
+    def prepare(self, session: Session) -> None:
+        with self._lock:
+            if not self.uris:
+                folder = session.scratch.new_folder(self)
+                self._rdd._run(in_tasks(session.context, functools.partial(write_rows, self.schema, self._wraps)), output=folder)
+                self.uris = [folder]
+                self.refresh()
+
+
+def _inferred(rdd: RDD, names: Sequence[str] | None, ratio: float | None) -> T.StructType:
+    def schema_of(row: Any) -> T.StructType:
+        return T._infer_schema(row, list(names) if names else None)
+
+    if ratio is not None:
+        return (rdd.sample(False, ratio) if ratio < 0.99 else rdd).map(schema_of).reduce(T._merge_type)
+    if not (rows := rdd.take(1)):
+        raise PySparkValueError("[CANNOT_INFER_EMPTY_SCHEMA] The RDD is empty: give createDataFrame a schema.")
+    schema = schema_of(rows[0])
+    for row in rdd.take(100)[1:] if T._has_nulltype(schema) else ():
+        if not T._has_nulltype(schema := T._merge_type(schema, schema_of(row))):
+            break
+    if T._has_nulltype(schema):
+        raise PySparkValueError("[CANNOT_DETERMINE_TYPE] A column is null in the first 100 rows: give createDataFrame a schema.")
+    return schema
+
+
+def frame_of(session: Session, rdd: RDD, schema: Any, ratio: float | None) -> Frame:
+    if not isinstance(schema, T.DataType):
+        whole = _inferred(rdd, schema, ratio)
+        frame = Frame.of(_FromRdd(session, rdd, whole, False))
+        return frame.renamed([*schema, *whole.names[len(schema) :]]) if schema else frame
+    wraps = not isinstance(schema, T.StructType)
+    return Frame.of(_FromRdd(session, rdd, T.StructType().add("value", schema) if wraps else schema, wraps))
+
+
+def rdd_of(session: Session, frame: Frame) -> RDD:
+    """The query runs when the RDD's partitions are first needed."""
+    context = session.context
+
+    def make_node() -> Any:
+        folder = session.scratch.new_folder(frame)
+        file_systems.make_folders(folder)
+        parquet, layout = format_of("parquet", {}, dict(session.settings)), frame.node.layout
+        files = write_files(session, frame.node, frame.columns, parquet, _plain(frame.schema), T.StructType(), folder, 1 << 20)
+        numbers = [number for _, number in files if number is not None and number >= 0]
+        count = max(layout.partitions, max(numbers, default=0) + 1) if len(numbers) == len(files) else len(files)
+        groups: list[list[str]] = [[] for _ in range(count)]
+        for at, (name, number) in enumerate(files):
+            groups[number if len(numbers) == len(files) else at].append(f"{folder}/{name}")  # type: ignore[index]
+        read = in_tasks(context, functools.partial(read_rows, frame.schema, session.environment))
+        node = context.parallelize(groups, count).flatMap(read)._node()
+        node._needed.append(frame)  # The files live as long as the frame.
+        return node
+
+    return RDD(context, make_node)

@@ -1,0 +1,130 @@
+"""cache() and checkpoints: rows that are computed once, and then read in the place of the plan that made them."""
+
+from __future__ import annotations
+
+import contextlib
+import threading
+from typing import TYPE_CHECKING
+
+import pyarrow as pa
+from pyspark.sql import types as T
+
+from tusk._driver import settings as keys
+from tusk._tables.analysis.frames import Frame
+from tusk._tables.files import file_systems
+from tusk._tables.files.scans import Files
+from tusk._tables.files.writes import write_files
+from tusk._tables.formats import format_of
+from tusk._tables.plan import nodes
+from tusk._tables.plan.data_types import stored
+from tusk._tables.plan.expressions import literal
+from tusk._tables.plan.sources import Memory, Source
+from tusk.storagelevel import LEVELS, StorageLevel
+
+if TYPE_CHECKING:
+    from tusk._tables.session import Session
+
+
+class Cache:
+    def __init__(self, session: Session, frame: Frame, level: StorageLevel) -> None:
+        self.frame, self.level, self._session, self._lock = frame, level, session, threading.RLock()
+        self.stored: nodes.Node | None = None  # Once it is filled, a plan with the same columns as the frame's.
+        self.size, self.in_memory, self._filling = 0, False, False
+
+    def fill(self) -> None:
+        with self._lock:
+            if self.stored is None and not self._filling:
+                self._filling = True
+                try:
+                    self._fill()
+                finally:
+                    self._filling = False
+
+    def _fill(self) -> None:
+        session, node = self._session, self.frame.node
+        for below in node.inputs():
+            session.executor.prepare(below, [])
+        if isinstance(node, nodes.Scan):
+            node.source.prepare(session)
+        small = session.executor.is_small(node)
+        # For a large input, the order that only a small one promises is not worth its price.
+        hidden = node.layout.columns(small) if small or not node.layout.of_input else [key.expr for key in node.layout.order]
+        columns = list(dict.fromkeys([*self.frame.columns, *hidden, *node.layout.columns(small)]))
+        schema = T.StructType([T.StructField(f"c{at}", stored(column.type)) for at, column in enumerate(columns)])
+        source = self._in_memory(node, columns, schema) or self._in_files(node, columns, schema)
+        scan = Frame.of(source).node
+        constants = [(column, literal(None, column.type)) for column in node.layout.columns() if column not in columns]
+        self.size = source.size()
+        self.stored = nodes.Compute(scan, [*zip(columns, scan.outputs), *constants], node.layout)  # type: ignore[attr-defined]
+
+    def _in_memory(self, node: nodes.Node, columns: list, schema: T.StructType) -> Source | None:
+        session, batches, size = self._session, [], 0
+        if not self.level.useMemory or session.context._conf.get("tusk.job.mode") == "disk":
+            return None
+        room = session.caches.room()
+        if session.executor.size(node) > room or session.executor.target(node).on_workers and session.executor.size(node) > 1 << 20:
+            return None
+        with contextlib.closing(session.executor.batches(node, columns, "cache")) as found:  # type: ignore[type-var]
+            for batch in found:
+                batches.append(batch)
+                if (size := size + batch.nbytes) > room:
+                    return None
+        self.in_memory = True
+        return Memory(pa.Table.from_batches(batches), schema, has_size=True)
+
+    def _in_files(self, node: nodes.Node, columns: list, schema: T.StructType) -> Source:
+        session, source = self._session, Files.__new__(Files)
+        folder = session.scratch.new_folder(source)
+        file_systems.make_folders(folder)
+        files = write_files(session, node, columns, format_of("parquet", {}, dict(session.settings)), schema, T.StructType(), folder)
+        # Files of attempts that were repeated may lie there too.
+        for entry in file_systems.children(folder):
+            if entry.name not in {name for name, _ in files}:
+                file_systems.delete(entry.uri)
+        Files.__init__(source, session, "parquet", [folder], {}, schema, False)
+        self.in_memory = False
+        return source
+
+
+class Caches:
+    def __init__(self, session: Session) -> None:
+        self._session, self._all = session, list[Cache]()
+
+    def _find(self, frame: Frame) -> Cache | None:
+        node = frame.node
+        return next((cache for cache in node.caches if cache.frame.columns == frame.columns), None)
+
+    def room(self) -> int:
+        """Returns the bytes that may still be cached in the program's process."""
+        most = keys.size(self._session.context._conf, "spark.driver.memory", "1g")
+        return most - sum(cache.size for cache in self._all if cache.stored and cache.in_memory)
+
+    def level(self, frame: Frame) -> StorageLevel | None:
+        return cache.level if (cache := self._find(frame)) else None
+
+    def keep(self, frame: Frame, level: StorageLevel | None = None) -> None:
+        if not self._find(frame) and level != LEVELS["NONE"]:
+            self._all.append(cache := Cache(self._session, frame, level or LEVELS["MEMORY_AND_DISK_DESER"]))
+            frame.node.caches.append(cache)
+
+    def fill(self, frame: Frame) -> None:
+        if cache := self._find(frame):
+            cache.fill()
+
+    def drop(self, frame: Frame) -> None:
+        if cache := self._find(frame):
+            frame.node.caches.remove(cache)
+            self._all.remove(cache)
+
+    def clear(self) -> None:
+        for cache in list(self._all):
+            self.drop(cache.frame)
+
+    def refresh(self, uri: str) -> None:
+        """What was cached from a folder that has changed is computed again at its next use."""
+        for cache in self._all:
+            for node in nodes.all_nodes(cache.frame.node):
+                source = getattr(node, "source", None)
+                if isinstance(source, Files) and any(f"{each}/".startswith(f"{uri}/") for each in source.uris):
+                    source.refresh()
+                    cache.stored = None

@@ -1,0 +1,189 @@
+"""What the client's classes do differently here: as in Spark without Connect, a DataFrame is analysed at once and has an RDD."""
+
+from __future__ import annotations
+
+import functools
+import threading
+import warnings
+from collections.abc import Callable
+from typing import Any, NoReturn
+
+from pyspark import serializers
+from pyspark.errors import PySparkAttributeError
+from pyspark.sql import functions as F
+from pyspark.sql.connect import plan as plans
+from pyspark.sql.connect.column import Column
+from pyspark.sql.connect.dataframe import DataFrame
+from pyspark.sql.connect.expressions import ColumnReference
+from pyspark.sql.connect.readwriter import DataFrameReader
+from pyspark.sql.connect.session import SparkSession as ConnectSession
+
+import tusk.sql
+from tusk._tables.errors import refusal
+from tusk._tables.python_functions import dumps_for_sail
+from tusk._tables.show import html_table, text_table
+from tusk.rdd import RDD
+from tusk.storagelevel import LEVELS, StorageLevel
+
+warnings.filterwarnings("ignore", "WARN WindowExpression")
+_seen = threading.local()  # Whether the message that is being built refers to a column of an outer query.
+
+
+def _replaces(owner: type, wrap: Callable = lambda function: function) -> Callable:
+    def replace(function: Callable) -> Callable:
+        function.original = getattr(owner, name := function.__name__, None)  # type: ignore[attr-defined]
+        setattr(owner, name, wrapped := wrap(function))
+        getattr(wrapped, "__set_name__", lambda *_: None)(owner, name)
+        return function
+
+    return replace
+
+
+class _OuterReference(ColumnReference):
+    def to_plan(self, session: Any) -> Any:
+        _seen.outer = True
+        return super().to_plan(session)
+
+
+@_replaces(Column)
+def outer(self: Any) -> Column:
+    return Column(_OuterReference(self._expr._unparsed_identifier, self._expr._plan_id))
+
+
+def _frame(df: Any) -> Any:
+    return getattr(df._plan, "frame", None) or df._session.client.frame(df._plan.plan(df._session.client))
+
+
+_init = DataFrame.__init__
+
+
+@_replaces(DataFrame)
+def __init__(self: Any, plan: Any, session: Any) -> None:
+    from tusk._tables.connect_session import Planned
+
+    session = session._tables if isinstance(session, tusk.sql.SparkSession) else session
+    if not isinstance(plan, Planned):
+        _seen.outer = False
+        relation = plan.plan(session.client)
+        if not _seen.outer or plan._references or isinstance(plan, plans.LateralJoin):  # Else the query around it must come first.
+            plan = Planned(session.tables, session.client.frame(relation))
+    _init(self, plan, session)
+
+
+@_replaces(DataFrame, property)
+def _schema(self: Any) -> Any:
+    return _frame(self).schema
+
+
+@_replaces(DataFrame)
+def _col(self: Any, name: str, is_metadata_column: bool = False) -> Column:
+    column = _col.original(self, name, is_metadata_column)
+    if frame := getattr(self._plan, "frame", None):
+        column._expr.frame = frame  # The session knows the frame only while something refers to it.
+        if not name.endswith("*") and name not in frame.names:
+            self.select(column)
+    return column
+
+
+@_replaces(DataFrame)
+def __getattr__(self: Any, name: str) -> Column:
+    if name.startswith("_j"):
+        raise refusal(f"The JVM behind a DataFrame (df.{name})")
+    if name in ("_plan", "_session") or hasattr(self._plan, "frame") and name not in self._plan.frame.names:
+        raise PySparkAttributeError(errorClass="ATTRIBUTE_NOT_SUPPORTED", messageParameters={"attr_name": name})
+    return self._col(name if "." not in name else f"`{name}`")
+
+
+@_replaces(DataFrame, property)
+def sparkSession(self: Any) -> Any:
+    return self._session.owner
+
+
+@_replaces(DataFrame)
+def _text_rows(self: Any, most: int | None = None) -> list[list[str]]:
+    return self._session.tables.text_rows(_frame(self), most)
+
+
+@_replaces(DataFrame)
+def _show_string(self: Any, n: int = 20, truncate: bool | int = True, vertical: bool = False) -> str:
+    count = max(0, min(n, 2**31 - 2))
+    return text_table(self.columns, _text_rows(self, count + 1), count, 20 if truncate is True else int(truncate), vertical)
+
+
+@_replaces(DataFrame)
+def _repr_html_(self: Any) -> str | None:
+    enabled, count, truncate = (self._session.conf.get(f"spark.sql.repl.eagerEval.{key}") for key in ("enabled", "maxNumRows", "truncate"))
+    self._support_repr_html = True
+    return html_table(self.columns, _text_rows(self, int(count) + 1), int(count), int(truncate)) if enabled.lower() == "true" else None
+
+
+@_replaces(DataFrame)
+def persist(self: Any, storageLevel: StorageLevel = LEVELS["MEMORY_AND_DISK_DESER"]) -> DataFrame:
+    self._session.tables.caches.keep(_frame(self), storageLevel)
+    return self
+
+
+@_replaces(DataFrame)
+def unpersist(self: Any, blocking: bool = False) -> DataFrame:
+    self._session.tables.caches.drop(_frame(self))
+    return self
+
+
+@_replaces(DataFrame, property)
+def storageLevel(self: Any) -> StorageLevel:
+    return self._session.tables.caches.level(_frame(self)) or LEVELS["NONE"]
+
+
+@_replaces(DataFrame)
+def checkpoint(self: Any, eager: bool = True, storageLevel: StorageLevel | None = None) -> DataFrame:
+    return self._session.data_frame(self._session.tables.checkpoint(_frame(self)))
+
+
+DataFrame.localCheckpoint, DataFrame.isStreaming = checkpoint, False
+DataFrame.registerTempTable = DataFrame.createOrReplaceTempView
+
+
+@_replaces(DataFrame)
+def inputFiles(self: Any) -> list[str]:
+    from tusk._tables.plan.nodes import all_nodes
+
+    return [file.entry.uri for node in all_nodes(_frame(self).node) for file in getattr(getattr(node, "source", None), "files", ())]
+
+
+@_replaces(DataFrame, functools.cached_property)
+def rdd(self: Any) -> RDD:
+    from tusk._tables.bridges import rdd_of
+
+    return rdd_of(self._session.tables, _frame(self))
+
+
+DataFrame.foreach = lambda self, f: self.rdd.foreach(f)
+DataFrame.foreachPartition = lambda self, f: self.rdd.foreachPartition(f)
+DataFrame.toJSON = lambda self, use_unicode=True: self.select(F.to_json(F.struct("*"))).rdd.map(lambda row: row[0])
+
+
+def _refused(what: str) -> Callable[..., NoReturn]:
+    def refuse(*args: Any, **kwargs: Any) -> NoReturn:
+        raise refusal(what)
+
+    return refuse
+
+
+DataFrame.pandas_api, DataFrame.writeStream = _refused("The pandas API on Spark"), property(_refused("Streaming"))
+
+
+def _reads_lines_too(read: Callable) -> Callable:
+    @functools.wraps(read)
+    def read_from(self: Any, path: Any, *args: Any, **kwargs: Any) -> DataFrame:
+        if isinstance(path, (RDD, DataFrame)):
+            lines = path if isinstance(path, RDD) else path.rdd.map(lambda row: row[0])
+            lines.saveAsTextFile(path := self._client.tables.scratch.new_folder(self._client.tables))
+        return read(self, path, *args, **kwargs)
+
+    return read_from
+
+
+DataFrameReader.json, DataFrameReader.csv = _reads_lines_too(DataFrameReader.json), _reads_lines_too(DataFrameReader.csv)
+ConnectSession.getActiveSession = classmethod(lambda cls: getattr(tusk.sql.SparkSession.getActiveSession(), "_tables", None))
+ConnectSession.__del__ = lambda self: None
+serializers.CloudPickleSerializer.dumps = lambda self, value: dumps_for_sail(value)

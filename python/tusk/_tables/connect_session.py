@@ -1,0 +1,145 @@
+"""The client's session, whose requests are answered in this process instead of by a server."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+import grpc
+import pyarrow as pa
+from pyspark.sql import types as T
+from pyspark.sql.connect import plan as plans
+from pyspark.sql.connect.client import core
+from pyspark.sql.connect.dataframe import DataFrame
+from pyspark.sql.connect.session import SparkSession
+from pyspark.sql.connect.sql_formatter import SQLStringFormatter
+from pyspark.sql.functions import lit
+
+from tusk._tables import bridges
+from tusk._tables.analysis.frames import Frame
+from tusk._tables.analysis.relations import RelationPlanner
+from tusk._tables.catalog.statements import run_statement
+from tusk._tables.commands import run_command
+from tusk._tables.errors import refusal
+from tusk._tables.session import Session
+from tusk._tables.syntax.type_names import parse_type
+from tusk.rdd import RDD
+
+# The client would upload large lists to a server.
+_OF_CLIENT = {f"spark.sql.session.localRelation{name}": str(1 << 62) for name in ("CacheThreshold", "SizeLimit", "ChunkSizeRows", "ChunkSizeBytes", "BatchOfChunksSizeBytes")}
+
+
+class Planned(plans.LogicalPlan):
+    """Stands for a DataFrame that is analysed already, so that a message holds only the last operation."""
+
+    def __init__(self, session: Session, frame: Frame) -> None:
+        super().__init__(None)
+        self.frame = session.frames[self._plan_id] = frame
+
+    def plan(self, session: Any) -> Any:
+        relation = self._create_proto_relation()
+        relation.cached_remote_relation.relation_id = str(self._plan_id)
+        return relation
+
+
+class _NoChannel(core.DefaultChannelBuilder):
+    def toChannel(self) -> grpc.Channel:
+        return grpc.insecure_channel("unix:/dev/null")
+
+
+class Client(core.SparkConnectClient):
+    def __init__(self, session: Session) -> None:
+        super().__init__(_NoChannel("sc://localhost"))
+        self.session, self._plan_compression_threshold, self._plan_compression_algorithm = session, -1, "NONE"
+
+    @property
+    def _stub(self) -> Any:
+        raise refusal("This request to a Spark Connect server")
+
+    def frame(self, relation: Any) -> Frame:
+        return RelationPlanner(self.session).plan(relation)
+
+    def config(self, operation: Any) -> core.ConfigResult:
+        kind = operation.WhichOneof("op_type")
+        asked = [(pair.key, pair.value) for pair in operation.get_with_default.pairs] or [(key, None) for key in getattr(operation, kind).keys]
+        return core.ConfigResult([(key, _OF_CLIENT.get(key) or self.session.settings.get(key, default)) for key, default in asked], [])
+
+    def _analyze(self, method: str, **given: Any) -> Any:
+        result = core.AnalyzeResult.__new__(core.AnalyzeResult)
+        if method == "ddl_parse":
+            result.parsed = parse_type(given["ddl_string"])
+        elif method == "schema":
+            result.schema = self.frame(given["plan"].root).schema
+        elif method == "explain":
+            result.explain_string = self.session.explain(self.frame(given["plan"].root), given["explain_mode"])
+        else:
+            raise refusal(f"The analysis {method}")
+        return result
+
+    def _execute(self, request: Any) -> None:
+        run_command(self.session, request.plan.command)
+
+    def _execute_and_fetch_as_iterator(self, req: Any, observations: Any, progress: Any = None) -> Iterator[Any]:
+        if req.plan.HasField("command"):
+            return self._execute(req)
+        frame = self.frame(req.plan.root)
+        yield frame.schema
+        for batch in self.session.executor.batches(frame.node, frame.columns, getattr(frame, "text", ""), streams=progress is None):
+            yield pa.RecordBatch.from_arrays(batch.columns, frame.names) if frame.fields else batch
+
+
+class ConnectSession(SparkSession):
+    def __init__(self, owner: Any, session: Session) -> None:
+        self.owner, self.tables, self._client = owner, session, Client(session)
+        self._session_id = self._client._session_id
+
+    @property
+    def conf(self) -> Any:
+        return self.owner.conf
+
+    @property
+    def readStream(self) -> Any:
+        raise refusal("Streaming")
+
+    streams = readStream
+
+    @property
+    def udtf(self) -> Any:
+        raise refusal("A table function in Python")
+
+    @property
+    def dataSource(self) -> Any:
+        raise refusal("A data source in Python")
+
+    def data_frame(self, frame: Frame) -> DataFrame:
+        return DataFrame(Planned(self.tables, frame), self)
+
+    def createDataFrame(self, data: Any, schema: Any = None, samplingRatio: float | None = None, verifySchema: bool = True) -> DataFrame:
+        schema = parse_type(schema) if isinstance(schema, str) else schema
+        if isinstance(data, RDD):
+            return self.data_frame(bridges.frame_of(self.tables, data, schema, samplingRatio))
+        if not hasattr(data, "shape") and not isinstance(data, DataFrame):
+            data = list(data)
+            if isinstance(schema, T.DataType) and verifySchema:
+                for _ in map(T._make_type_verifier(schema), data):
+                    pass
+            if isinstance(schema, T.DataType) and not isinstance(schema, T.StructType):
+                data, schema = [(value,) for value in data], T.StructType().add("value", schema)
+            if isinstance(schema, (list, tuple)) and data and isinstance(data[0], (list, tuple)):
+                schema = [*schema, *(f"_{at + 1}" for at in range(len(schema), len(data[0])))]
+        return super().createDataFrame(data, schema)
+
+    def sql(self, sqlQuery: str, args: Any = None, **kwargs: Any) -> DataFrame:
+        formatter, syntax = SQLStringFormatter(self), RelationPlanner(self.tables).syntax
+        text = formatter.format(sqlQuery, **kwargs) if kwargs else sqlQuery
+        given = args.items() if isinstance(args, dict) else enumerate(args or ())
+        parameters = {key: syntax.one(lit(value).to_plan(self._client)) for key, value in given}
+        self.tables.views_of_query.update((name.lower(), df._plan.frame) for df, name in formatter._temp_views)
+        try:
+            found = run_statement(self.tables, text, parameters)
+        finally:
+            for _, name in formatter._temp_views:
+                del self.tables.views_of_query[name.lower()]
+        frame = found.over(found.node)
+        frame.text = text  # type: ignore[attr-defined]
+        return self.data_frame(frame)

@@ -1,0 +1,149 @@
+"""Runs plans: chooses where, starts Sail there, repeats a query whose worker was lost, and tells the job's page.
+
+Small inputs, and the first rows of a file, are read by one thread on this machine. That keeps Spark's order of rows,
+and needs no workers. Everything else goes to all cores, or to the cluster.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+import sys
+import threading
+import time
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING, Any
+
+import pyarrow as pa
+from pyspark.sql.connect import proto
+
+from tusk._driver import settings as keys
+from tusk._driver.lineage import call_site
+from tusk._tables import explain
+from tusk._tables.plan import nodes
+from tusk._tables.plan.data_types import arrow_type
+from tusk._tables.plan.expressions import Expr, column_for
+from tusk._tables.plan.nodes import Node
+from tusk._tables.plan.sources import Numbers, conformed
+from tusk._tables.plan.translation import Target, Translation, numbers
+from tusk._tables.sail.failures import WorkerLost
+from tusk._tables.sail.server import Server
+from tusk._tables.value_text import python_values
+
+if TYPE_CHECKING:
+    from tusk._tables.session import Session
+
+SERIAL = Target(1, True)
+REPEAT_SECONDS = 90  # For so long after its first loss a query is tried again.
+_query_numbers = itertools.count(1)
+
+
+class Executor:
+    def __init__(self, session: Session, first: Server) -> None:
+        context = session.context
+        self._session, self._servers, self._lock = session, {(1, False): first}, threading.Lock()
+        self.small_bytes = keys.size(context._conf, "spark.tusk.sql.smallInput", "8m", "b")
+        on_workers = context._on_cluster and keys.is_true(context._conf, "spark.tusk.sql.useWorkers", True)
+        self._parallel = Target(min(context.defaultParallelism, 64), False, on_workers)
+        first.remove_at_end(session.scratch.uri)
+        sys.setrecursionlimit(max(sys.getrecursionlimit(), 10_000))  # Each operator of a plan takes a few frames.
+
+    def server(self, target: Target = SERIAL) -> Server:
+        key = target.tasks, target.on_workers
+        with self._lock:
+            if key not in self._servers or not self._servers[key].alive():
+                self._servers[key] = Server(self._session.context, *key, self._session.environment)
+            return self._servers[key]
+
+    def stop(self) -> None:
+        for server in reversed(self._servers.values()):
+            server.stop()
+
+    @contextlib.contextmanager
+    def removed_if_killed(self, uri: str) -> Iterator[None]:
+        self.server().remove_at_end(uri)
+        try:
+            yield
+        finally:
+            self.server().keep(uri)
+
+    def size(self, node: Node) -> int:
+        below = list(nodes.all_nodes(node, lambda each: not any(cache.stored for cache in each.caches)))
+        kept = sum(cache.size for each in below for cache in each.caches if cache.stored)
+        return kept + sum(each.source.size() for each in below if isinstance(each, nodes.Scan) and not any(c.stored for c in each.caches))
+
+    def is_small(self, node: Node) -> bool:
+        return self.size(node) <= self.small_bytes
+
+    def prepare(self, node: Node, columns: Sequence[Expr]) -> None:
+        """Fills the caches that the query reads, and lets the other sources get ready."""
+        for each in nodes.all_nodes(node, lambda each: not each.caches):
+            for cache in list(each.caches):
+                cache.fill()
+        for each in nodes.all_nodes(node, lambda each: not any(cache.stored for cache in each.caches)):
+            if isinstance(each, nodes.Scan) and not any(cache.stored for cache in each.caches):
+                each.source.prepare(self._session)
+
+    def target(self, node: Node) -> Target:
+        head = node
+        while isinstance(head, (nodes.Compute, nodes.Renumber)):
+            head = head.children[0]
+        first_rows = isinstance(head, nodes.Limit) and head.children[0].layout.of_input and head.children[0].layout.natural
+        if self.is_small(node) or first_rows and self.small_bytes > 0:
+            return SERIAL._replace(small=self.is_small(node))
+        return self._parallel._replace(small=self.size(node) <= max(self.small_bytes, 1 << 20))
+
+    def translate(self, node: Node, columns: Sequence[Expr], target: Target) -> tuple[Any, Translation]:
+        relation, translation = proto.Relation(), Translation(target, self._substitute, self.size)
+        translation.result(node, columns, relation)
+        return relation, translation
+
+    def _substitute(self, node: Node, needed: frozenset[int]) -> Node | None:
+        found = next((cache.stored for cache in node.caches if cache.stored and needed <= cache.stored.columns), None)
+        for each in nodes.all_nodes(found) if found else [node] * bool(node.caches):
+            if isinstance(each, nodes.Scan):
+                each.source.prepare(self._session)
+        return found
+
+    def batches(self, node: Node, columns: Sequence[Expr], text: str = "", quiet: bool = False, streams: bool = False) -> Iterator[pa.RecordBatch]:
+        """Gives at least one batch. One that `streams` is not repeated once it has given rows."""
+        self.prepare(node, columns)
+        target = SERIAL if quiet else self.target(node)
+        with contextlib.nullcontext() if quiet else self._on_page(node, columns, text, target):
+            kinds, given, deadline = [arrow_type(column.type) for column in columns], False, None
+            while True:
+                found = self.server(target).execute(self.translate(node, columns, target)[0], self._session.settings.for_sail())
+                try:
+                    for batch in list(found) if target.on_workers and not streams else found:
+                        given, arrays = True, [conformed(array, kind) for array, kind in zip(batch.columns, kinds)]
+                        yield pa.RecordBatch.from_arrays(arrays, batch.schema.names) if arrays else batch.select([])
+                    return
+                except WorkerLost:
+                    deadline = deadline or time.monotonic() + REPEAT_SECONDS
+                    if given or time.monotonic() > deadline:
+                        raise
+                    time.sleep(1)
+                finally:
+                    found.close()  # type: ignore[attr-defined]
+
+    @contextlib.contextmanager
+    def _on_page(self, node: Node, columns: Sequence[Expr], text: str, target: Target) -> Iterator[None]:
+        link, number, began = self._session.context._link, next(_query_numbers), time.monotonic()
+        place = "on the workers" if target.on_workers else f"on this machine, in {target.tasks} task{'s' * (target.tasks > 1)}"
+        link.tell("query", number, str(call_site()), text, explain.logical_plan(node, numbers(columns)), "running", 0, place)
+        state = "succeeded"
+        try:
+            yield
+        except (KeyboardInterrupt, GeneratorExit):
+            state = "cancelled"
+            raise
+        except Exception as error:
+            state, place = "failed", str(error)
+            raise
+        finally:
+            link.tell("query", number, "", "", "", state, int((time.monotonic() - began) * 1000), place)
+
+    def evaluate(self, constant: Expr) -> Any:
+        places = [column_for(constant) for _ in range(5)]
+        node = nodes.Compute(nodes.Scan(Numbers(0, 1, 1, 1), places[:1], *places[1:4]), [(places[4], constant)])
+        return [value for batch in self.batches(node, places[4:], quiet=True) for value in python_values(batch[0])][0]

@@ -1,0 +1,80 @@
+"""Plans as text: ours, as the program wrote it, and Sail's, with the columns' names put back."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+
+from tusk._tables.plan import nodes
+from tusk._tables.plan.expressions import Expr
+from tusk._tables.plan.messages import name_of
+
+MAX_LINES = 200
+
+
+def _text(expr: Expr) -> str:
+    return expr.label or f"{expr.value[0] if expr.kind == 'aggregate' else expr.value}({', '.join(map(_text, expr.args))})"
+
+
+def _line(node: nodes.Node, needed: frozenset[int]) -> str:
+    values = ", ".join(_text(expr) for column, expr in getattr(node, "values", ()) if column.value in needed)
+    if isinstance(node, nodes.Scan):
+        return f"{node.source.describe()} [{', '.join(column.label for column in node.outputs if column.value in needed)}]"
+    if isinstance(node, nodes.Compute):
+        keys = node.layout.order[: node.layout.sorted_by] if node.layout != node.children[0].layout else ()
+        return f"Sort [{', '.join(_text(key.expr) + ' DESC' * (not key.ascending) for key in keys)}]" if keys else values and f"Project [{values}]"
+    if isinstance(node, nodes.Aggregate):
+        return f"Aggregate [{', '.join(map(_text, node.keys))}], [{values}]"
+    if isinstance(node, nodes.Renumber):
+        return ""
+    detail = getattr(node, "how", "") or getattr(node, "over", "") or getattr(node, "count", "")
+    return " ".join(filter(None, [type(node).__name__, str(detail or ""), *map(_text, node.uses)]))
+
+
+def _lines(node: nodes.Node, needed: frozenset[int], margin: str) -> Iterator[str]:
+    cached = any(cache.stored for cache in node.caches)
+    if line := "InMemoryRelation" if cached else _line(node, needed):
+        yield margin + "+- " * bool(margin) + line
+        margin += "   " if margin else " "
+    used = [expr for column, expr in node.values if column.value in needed] if hasattr(node, "values") else node.uses
+    sides = [column for side in getattr(node, "sides", ()) for column in getattr(side, "columns", side)]
+    for child in () if cached else node.inputs():
+        yield from _lines(child, needed.union(*(expr.columns for expr in [*used, *sides, *getattr(node, "keys", ())])), margin)
+
+
+def logical_plan(node: nodes.Node, needed: frozenset[int]) -> str:
+    return "\n".join(line[:300] for _, line in zip(range(MAX_LINES), _lines(node, needed, "")))
+
+
+def _without_renaming(plan: str) -> str:
+    """Leaves out the projections that compute nothing."""
+    lines, dropped = [], list[int]()
+    for line in plan.splitlines():
+        depth = len(line) - len(line.lstrip())
+        dropped = [each for each in dropped if each < depth]
+        if re.fullmatch(r"\s*Projection(?:Exec)?: (?:expr=\[)?(?:[^(),]+(?:, |\]?$))*", line) and not re.search(r" [-+*/%<>=] ", line):
+            dropped.append(depth)
+        else:
+            lines.append(line[2 * len(dropped) :])
+    return "\n".join(lines)
+
+
+def sails_plan(text: str, heading: str, node: nodes.Node, scans: Sequence[nodes.Scan]) -> str:
+    """Takes one section of Sail's extended explanation, in which column 7 is c7 at first and then has another number."""
+    labels = {}
+    for each in nodes.all_nodes(node):
+        made = [pair[0] for pair in getattr(each, "values", ())] + list(getattr(each, "outputs", ()))
+        labels.update((name_of(column.value), column.label) for column in made)
+    labels.update((name_of(column.value), column.label) for scan in scans for column in (*scan.outputs, scan.position))
+    names = {}
+    for old, new in re.findall(r"(c\d+|#\d+) AS (#\d+)", text)[::-1] * 3:
+        if old[0] == "c" or old in names:
+            names[new] = names.get(old, old)
+    section = text.partition(f"== {heading} ==\n")[2].partition("\n\n")[0].replace("?table?.", "")
+    pieces = re.split(r"(DataSourceExec: partitions=.*|TableScan: \?table\?)", section)
+    for at in range(1, len(pieces), 2):
+        near = re.findall(r"\bc\d+\b", pieces[at - 1])[::-1][:1] if "Exec" in pieces[at] else re.findall(r"\bc\d+\b", pieces[at + 1])[:1]
+        found = [scan for scan in scans if near and int(near[0][1:]) in scan.columns] or scans[: len(scans) == 1]
+        pieces[at] = found[0].source.describe() if found else "Scan"
+    section = _without_renaming("".join(pieces))
+    return re.sub(r"(#\d+|\bc\d+\b)(?:@\d+)?", lambda match: labels.get(names.get(match[1], match[1])) or match[1], section)

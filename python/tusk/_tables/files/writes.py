@@ -1,0 +1,75 @@
+"""Writes a table's rows to a folder: Sail's tasks write the files, and the program's process commits them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING
+
+from pyspark.sql import types as T
+
+from tusk._tables.analysis import projections as P
+from tusk._tables.analysis.frames import Frame
+from tusk._tables.errors import analysis_error, quoted
+from tusk._tables.files import file_systems
+from tusk._tables.files.commits import Write
+from tusk._tables.files.scans import check_names
+from tusk._tables.files.writing import PartitionWriter, write_empty
+from tusk._tables.formats import format_of
+from tusk._tables.formats.base import Format
+from tusk._tables.plan import data_types as D
+from tusk._tables.plan import nodes
+from tusk._tables.plan.expressions import Expr, literal, new_column
+from tusk._tables.python_functions import arrow_function
+from tusk._tables.syntax.tree import Name
+
+if TYPE_CHECKING:
+    from tusk._tables.session import Session
+
+_RESULT = T.StructType().add("name", D.STRING).add("partition", D.INT).add("rows", D.LONG)
+
+
+def write_files(session: Session, node: nodes.Node, columns: Sequence[Expr], format: Format, schema: T.StructType, folders: T.StructType, uri: str, most: int = 0) -> list[tuple[str, int | None]]:
+    """`columns` are those of `schema`, then those of `folders` as strings. Returns each file's name and partition."""
+    session.executor.prepare(node, columns)
+    small, layout = session.executor.is_small(node), node.layout
+    numbered = layout.partition if small or layout.chosen else None
+    made = P.Columns(node, small)
+    (partition,) = made.of([numbered or literal(0 if small or layout.sorted_by else None, D.INT)])
+    function = arrow_function(PartitionWriter(uri, format, schema, folders, most), _RESULT, over_partitions=True)
+    outputs = [new_column(field.dataType) for field in _RESULT]
+    side = nodes.PythonInput(made.node, [*columns, partition], [f"w{at}" for at in range(len(columns) + 1)])
+    batches = session.executor.batches(nodes.Python("partitions", function, [side], outputs), outputs[:2])
+    return [pair for batch in batches for pair in zip(batch[0].to_pylist(), batch[1].to_pylist())]
+
+
+def write(session: Session, frame: Frame, format: str, uri: str, options: Mapping[str, str], mode: str, partition_by: Sequence[str], only: str) -> None:
+    resolver = session.resolver.within(frame)
+    check_names(frame.names, session.settings.fold)
+    for name in partition_by:
+        if resolver.scope.find(Name((name,))) is None:
+            raise analysis_error("PARTITION_COLUMN_NOT_FOUND_IN_SCHEMA", f"Partition column {quoted(name)} not found in {frame.names}.")
+    keys = [resolver.scope.field(Name((name,))) for name in partition_by]
+    data = Frame(frame.node, [field for field in frame.fields if not any(field is key for key in keys)])
+    if not data.fields:
+        raise analysis_error("ALL_PARTITION_COLUMNS_NOT_ALLOWED", "There is no column to write, apart from those of the folders.")
+    if bad := [key.name for key in keys if isinstance(key.column.type, D.NESTED)]:
+        raise analysis_error("INVALID_PARTITION_COLUMN_DATA_TYPE", f"{quoted(bad[0])} has a type that cannot name a folder.")
+    options = {key.lower(): value for key, value in options.items()}
+    writer, schema = format_of(format, options, dict(session.settings)), D.stored(data.schema, keep_udts=True)
+    writer.check_writable(schema)
+    if mode == "create" and file_systems.status(uri):
+        raise analysis_error("PATH_ALREADY_EXISTS", f'Path {file_systems.shown(uri)} already exists. Set mode as "overwrite" to overwrite the existing path.')
+    columns = P.columns_of(resolver, frame)
+    texts = columns.of([resolver.cast(key.column, D.STRING) for key in keys])
+    most = int(options.get("maxrecordsperfile") or session.settings["spark.sql.files.maxRecordsPerFile"])
+    pending = Write(uri)
+    try:
+        with session.executor.removed_if_killed(pending.staging):
+            folders = T.StructType([T.StructField(key.name, D.STRING) for key in keys])
+            files = [name for name, _ in write_files(session, columns.node, [*data.columns, *texts], writer, schema, folders, pending.staging, most)]
+            files = files or [write_empty(pending.staging, writer, schema) for _ in range(not keys)]
+    except BaseException:
+        pending.abort()
+        raise
+    pending.commit(files, mode, only)
+    session.caches.refresh(uri)

@@ -1,0 +1,146 @@
+"""The tables of one SparkSession: its settings, catalog, functions and caches. Sail itself remembers nothing."""
+
+from __future__ import annotations
+
+import os
+import re
+import weakref
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from pyspark.sql import types as T
+from pyspark.sql.conversion import LocalDataToArrowConversion
+
+from tusk._tables import explain
+from tusk._tables.analysis import projections as P
+from tusk._tables.analysis.frames import Frame
+from tusk._tables.analysis.queries import QueryPlanner, limited
+from tusk._tables.analysis.resolver import Resolver
+from tusk._tables.analysis.scope import Scope
+from tusk._tables.caches import Cache, Caches
+from tusk._tables.catalog.catalog import Catalog
+from tusk._tables.errors import analysis_error, quoted, refusal
+from tusk._tables.executor import Executor
+from tusk._tables.files import writes
+from tusk._tables.files.scans import Files
+from tusk._tables.files.scratch import Scratch
+from tusk._tables.functions.signatures import Signatures
+from tusk._tables.plan import data_types as D
+from tusk._tables.plan.expressions import SortKey, literal
+from tusk._tables.plan.sources import Memory
+from tusk._tables.plan.translation import numbers
+from tusk._tables.sail.server import Server
+from tusk._tables.settings import Settings
+from tusk._tables.syntax.tree import Query, Syntax
+from tusk._tables.syntax.type_names import parse_type
+from tusk._tables.value_text import python_values, text_of
+from tusk.context import SparkContext
+from tusk.storagelevel import LEVELS
+
+
+class Session:
+    def __init__(self, context: SparkContext, conf: Any, server: Server, environment: dict[str, str]) -> None:
+        self.context, self.conf, self.settings, self.environment = context, conf, Settings(conf), environment
+        self.functions: dict[str, Any] = {}  # The registered UDFs, as the client's messages.
+        self.frames: weakref.WeakValueDictionary[int, Frame] = weakref.WeakValueDictionary()  # By the client's numbers.
+        self.views_of_query: dict[str, Frame] = {}  # The DataFrames in the braces of the current spark.sql().
+        name = f".tusk-tables-{context.applicationId}-{os.urandom(4).hex()}"
+        self.scratch = Scratch(self.uri(name if context._on_cluster else os.path.join(context._driver.folder, name)))
+        self.warehouse = self.uri(self.settings["spark.sql.warehouse.dir"])
+        self.executor, self.caches = Executor(self, server), Caches(self)
+        self.signatures, self.resolver = Signatures(self.executor.server), Resolver(Scope(self, None))
+        self.catalog = Catalog(self)
+
+    def stop(self) -> None:
+        self.executor.stop()
+        self.scratch.remove()
+
+    def uri(self, path: str) -> str:
+        """A path without a scheme is in the DFS on a cluster, and else a local one."""
+        scheme, authority, rest = re.fullmatch(r"(?:([a-zA-Z][\w+.-]*):(?=/)(?://([^/]*))?)?(.*)", os.fspath(path), re.DOTALL).groups()  # type: ignore[union-attr]
+        if not path:
+            raise ValueError("Can not create a Path from an empty string")
+        if scheme not in (None, "file", "hdfs"):
+            raise refusal(f"The file system of {path}")
+        if scheme == "file" or scheme is None and not self.context._on_cluster:
+            return "file:///" + os.path.abspath(rest).lstrip("/")
+        system = f"hdfs://{authority}" if authority else self.context._hadoop.get("fs.defaultFS", "").rstrip("/")
+        if not system.startswith("hdfs://"):
+            raise analysis_error("PATH_NOT_FOUND", f"No DFS is configured for {path}: set HADOOP_CONF_DIR.")
+        return f"{system}/{os.path.normpath(os.path.join('/user', self.context.sparkUser(), rest)).lstrip('/')}"
+
+    def plan_query(self, query: Query, parameters: Mapping[Any, Syntax] | None = None) -> Frame:
+        return QueryPlanner(self, parameters, self.views_of_query).query(query)
+
+    def constant(self, item: Syntax) -> str | None:
+        return self.resolver.constant(self.resolver.cast(self.resolver.resolve(item), D.STRING))
+
+    def local_frame(self, rows: Sequence[tuple], schema: str | T.StructType) -> Frame:
+        schema = parse_type(schema) if isinstance(schema, str) else schema
+        return Frame.of(Memory(LocalDataToArrowConversion.convert(list(rows), schema, False) if rows else None, schema))
+
+    def read(self, format: str, uris: Sequence[str], options: Mapping[str, str], schema: T.StructType | None, live: bool = False) -> Frame:
+        return Frame.of(Files(self, format, uris, {key.lower(): value for key, value in options.items()}, schema, live))
+
+    def write(self, frame: Frame, format: str, uri: str, options: Mapping[str, str], mode: str, partition_by: Sequence[str] = (), only: Mapping[str, str | None] | None = None, buckets: tuple[int, list[str], list[str]] | None = None) -> None:
+        from tusk._tables.files.writing import partition_folder
+
+        if buckets:
+            count, *names = buckets
+            keys, order = ([self.resolver.within(frame).sql(quoted(name)) for name in each] for each in names)
+            frame = P.repartition(self.resolver, frame, count, keys)
+            frame = P.sort(self.resolver, frame, [*map(SortKey, order)], whole=False) if order else frame
+        folder = partition_folder(list(only), list(only.values())) if only else ""
+        writes.write(self, frame, format, uri, options, mode, partition_by, folder.strip("/"))
+
+    def conformed(self, frame: Frame, schema: T.StructType, by_name: bool, constants: Mapping[str, str | None] | None = None, drops_others: bool = False) -> Frame:
+        """Gives the frame a table's columns, by the casts that Spark allows when it stores a value."""
+        fold, resolver = self.settings.fold, self.resolver
+        fixed = {fold(name): literal(value, D.STRING) for name, value in (constants or {}).items()}
+        wanted = [fold(name) for name in schema.names if fold(name) not in fixed]
+        given = dict(zip(map(fold, frame.names) if by_name else wanted, frame.columns))
+        if len(frame.fields) != len(wanted) if not by_name else not drops_others and given.keys() - set(wanted):
+            raise analysis_error("INSERT_COLUMN_ARITY_MISMATCH", f"The table has the columns {wanted}, and the data has {frame.names}.")
+        items = []
+        for field in schema:
+            value, kind = fixed.get(fold(field.name)) or given.get(fold(field.name)) or literal(None), field.dataType
+            related = any(isinstance(value.type, each) and isinstance(kind, each) for each in (T.NumericType, D.DATETIMES, D.NESTED))
+            safe = related or fold(field.name) in fixed or value.type in (kind, D.NULL) or D.stored(kind) == D.STRING
+            if not safe or by_name and D.contains(kind, T.StructType) and not D.same(value.type, kind):
+                kinds = f'"{D.sql_name(value.type)}" to "{D.sql_name(kind)}"'
+                raise analysis_error("INCOMPATIBLE_DATA_FOR_TABLE.CANNOT_SAFELY_CAST", f"Cannot safely cast {quoted(field.name)} {kinds}.")
+            if isinstance(kind, (T.VarcharType, T.CharType)):
+                long = f"raise_error('Exceeds char/varchar type length limitation: {kind.length}')"
+                fitted = f"rpad($0, {kind.length})" if isinstance(kind, T.CharType) else f"left($0, {kind.length})"
+                value = resolver.sql(f"if(length(rtrim($0)) > {kind.length}, {long}, {fitted})", resolver.cast(value, kind))
+            items.append(P.Item(resolver.cast(value, kind), [field.name], field.metadata))
+        return P.project(resolver, frame, items)
+
+    def checkpoint(self, frame: Frame) -> Frame:
+        (cache := Cache(self, frame, LEVELS["MEMORY_AND_DISK"])).fill()
+        return Frame(cache.stored, frame.fields, [frame])  # type: ignore[arg-type]
+
+    def rows(self, frame: Frame, most: int | None = None) -> list[tuple]:
+        return list(self._rows(frame if most is None else limited(frame, most), getattr(frame, "text", "")))
+
+    def _rows(self, frame: Frame, text: str) -> Iterator[tuple]:
+        for batch in self.executor.batches(frame.node, frame.columns, text):
+            yield from zip(*map(python_values, batch.columns)) if frame.fields else [()] * len(batch)
+
+    def text_rows(self, frame: Frame, most: int | None = None) -> list[list[str]]:
+        zone = self.settings.zone
+        return [[text_of(value, column.type, zone) for value, column in zip(row, frame.columns)] for row in self.rows(frame, most)]
+
+    def explain(self, frame: Frame, mode: str) -> str:
+        """It shows the plan for a large input, without the steps that only keep the order of a small one."""
+        node = P.with_layout(frame, frame.node, frame.node.layout._replace(of_input=False)).node
+        target = self.executor.target(node)._replace(small=False, explains=True)
+        relation, translation = self.executor.translate(node, frame.columns, target)
+        text = self.executor.server(target._replace(on_workers=False)).explain(relation, True)
+        sections = {heading: explain.sails_plan(text, heading, node, translation.scans) for heading in ("Optimized Logical Plan", "Physical Plan")}
+        if mode == "extended":
+            own, columns = explain.logical_plan(node, numbers(frame.columns)), ", ".join(f"{f.name}: {f.dataType.simpleString()}" for f in frame.schema)
+            sections = {"Parsed Logical Plan": own, "Analyzed Logical Plan": f"{columns}\n{own}", **sections}
+        elif mode != "cost":
+            del sections["Optimized Logical Plan"]
+        return "\n".join(f"== {heading} ==\n{plan}\n" for heading, plan in sections.items()) + "\n" * (mode != "extended")

@@ -1,0 +1,90 @@
+"""The keys of Spark SQL that have an effect here, with Spark's defaults. RDD programs read them too, so this is light."""
+
+from __future__ import annotations
+
+import datetime
+import os
+import time
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from tusk.errors import needs_spark
+
+DEFAULTS = {
+    f"spark.sql.{key}": value
+    for key, value in {
+        "adaptive.enabled": "true",
+        "ansi.enabled": "true",
+        "autoBroadcastJoinThreshold": "10485760b",
+        "caseSensitive": "false",
+        "execution.arrow.pyspark.enabled": "true",
+        "execution.arrow.useLargeVarTypes": "false",
+        "execution.pandas.convertToArrowArraySafely": "true",
+        "execution.pandas.inferPandasDictAsMap": "false",
+        "execution.pandas.structHandlingMode": "legacy",
+        "execution.pythonUDF.arrow.enabled": "false",
+        "files.maxPartitionBytes": "134217728b",
+        "files.maxRecordsPerFile": "0",
+        "pivotMaxValues": "10000",
+        "pyspark.plotting.max_rows": "1000",
+        "repl.eagerEval.enabled": "false",
+        "repl.eagerEval.maxNumRows": "20",
+        "repl.eagerEval.truncate": "20",
+        "shuffle.partitions": "200",
+        "sources.default": "parquet",
+        "sources.partitionOverwriteMode": "STATIC",
+        "timestampType": "TIMESTAMP_LTZ",
+        "warehouse.dir": "spark-warehouse",
+    }.items()
+}
+_FOR_SAIL = ("session.timeZone", "ansi.enabled", "mapKeyDedupPolicy", "execution.", "legacy.execution.")
+# These would change results, and only their defaults are supported.
+_FIXED = {"timestampType": "TIMESTAMP_LTZ", "groupByOrdinal": "true", "orderByOrdinal": "true", "storeAssignmentPolicy": "ANSI"}
+_FIXED.update(dict.fromkeys(["parser.escapedStringLiterals", "ansi.doubleQuotedIdentifiers", "parser.quotedRegexColumnNames"], "false"))
+_KNOWN_LEGACY = ("timeParserPolicy", "createHiveTableByDefault", "execution.", "allowCreatingManagedTableUsingNonemptyLocation")
+
+
+def default_of(key: str) -> str | None:
+    if key != "spark.sql.session.timeZone":
+        return DEFAULTS.get(key)
+    name = os.environ.get("TZ", "").lstrip(":") or os.path.realpath("/etc/localtime").partition("zoneinfo/")[2]
+    return name if os.path.isfile(f"/usr/share/zoneinfo/{name}") else time.strftime("%z").replace("+0000", "UTC")
+
+
+class Settings(Mapping[str, str]):
+    """What the program has set in spark.conf so far, over the defaults."""
+
+    def __init__(self, conf: Any) -> None:
+        self._values = conf._values
+        self._defaults = {**DEFAULTS, "spark.sql.session.timeZone": str(default_of("spark.sql.session.timeZone"))}
+
+    def __getitem__(self, key: str) -> str:
+        return self._values[key] if key in self._values else self._defaults[key]
+
+    def __iter__(self) -> Iterator[str]:
+        return iter({**self._defaults, **{key: "" for key in self._values if key.startswith("spark.sql.")}})
+
+    def __len__(self) -> int:
+        return sum(1 for _ in self)
+
+    @property
+    def ansi(self) -> bool:
+        return self["spark.sql.ansi.enabled"].lower() == "true"
+
+    @property
+    def zone(self) -> datetime.tzinfo:
+        from tusk._tables.value_text import time_zone
+
+        return time_zone(self["spark.sql.session.timeZone"])
+
+    def fold(self, name: str) -> str:
+        """Returns a name in the form in which names are compared."""
+        return name if self._values.get("spark.sql.caseSensitive", "").lower() == "true" else name.lower()
+
+    def for_sail(self) -> dict[str, str]:
+        for key, value in self.items():
+            name = key.removeprefix("spark.sql.")
+            legacy = name.startswith("legacy.") and not name[7:].startswith(_KNOWN_LEGACY) and "Rebase" not in name
+            if legacy and value.lower() != "false" or _FIXED.get(name, value).lower() != value.lower():
+                raise needs_spark(f"The setting {key}={value}")
+        return {key: value for key, value in self.items() if key.removeprefix("spark.sql.").startswith(_FOR_SAIL)}
