@@ -1,0 +1,274 @@
+"""Finds the files that a read names, their partition values, and the splits that each task reads."""
+
+from __future__ import annotations
+
+import datetime
+import re
+import zoneinfo
+from collections.abc import Mapping, Sequence
+from typing import NamedTuple
+
+from pyspark.sql.types import StructField, StructType
+
+from tusk._tables.errors import analysis_error, error
+from tusk._tables.files import commits, partition_names
+from tusk._tables.files import file_systems as fs
+from tusk._tables.files.file_systems import Entry
+from tusk._tables.formats.base import Format, Split
+
+_GLOB = re.compile(r"[{}\[\]*?\\]")
+
+
+class File(NamedTuple):
+    entry: Entry
+    values: tuple
+
+
+class Listing(NamedTuple):
+    files: list[File]
+    partition_schema: StructType
+
+
+def _illegal(text: str) -> Exception:
+    return error("IllegalArgumentException", "", text)
+
+
+def _is_hidden(name: str) -> bool:
+    return (name.startswith("_") and "=" not in name) or name.startswith(".") or name.endswith("._COPYING_")
+
+
+def _without_braces(pattern: str) -> list[str]:
+    """Returns one pattern for each alternative of each {a,b}."""
+    depth, marks = 0, []
+    for token in re.finditer(r"\\.|\[[^\]]*\]|[{},]", pattern):
+        depth += token[0] == "{"
+        if depth == 1 and token[0] in "{,}":
+            marks.append(token.start())
+        if depth and token[0] == "}":
+            depth -= 1
+            if not depth:
+                head, tail = pattern[: marks[0]], pattern[token.end() :]
+                choices = (pattern[start + 1 : end] for start, end in zip(marks, marks[1:]))
+                return [one for choice in choices for one in _without_braces(head + choice + tail)]
+    if depth:
+        raise _illegal(f"Illegal file pattern: a {{ is not closed in {pattern}")
+    return [pattern]
+
+
+def _name_pattern(glob: str) -> re.Pattern:
+    def translate(token: re.Match) -> str:
+        text = token[0]
+        if text.startswith("[") and len(text) > 1:
+            return "[^" + text[2:] if text[1] == "!" else text
+        return {"*": ".*", "?": ".", "[": "["}.get(text) or re.escape(text[-1])
+
+    try:
+        choices = (re.sub(r"\\.|\[[^\]]+\]|.", translate, one) for one in _without_braces(glob))
+        return re.compile("|".join(choices), re.DOTALL)
+    except re.error as failure:
+        raise _illegal(f"Illegal file pattern: {failure.msg} in {glob}") from None
+
+
+class _Scan:
+    """One attempt to list. It is of no use if a commit has changed one of the folders meanwhile."""
+
+    def __init__(self) -> None:
+        self._marks: dict[str, Entry | None] = {}
+
+    def is_current(self) -> bool:
+        return not any(
+            fs.children(f"{folder}/{commits.PENDING}") or fs.status(f"{folder}/{commits.SUCCESS}") != mark
+            for folder, mark in self._marks.items()
+        )
+
+    def _watch(self, folder: str) -> None:
+        if folder not in self._marks:
+            if fs.children(f"{folder}/{commits.PENDING}"):
+                commits.finish(folder)
+            self._marks[folder] = fs.status(f"{folder}/{commits.SUCCESS}")
+
+    def _children(self, folder: str) -> list[Entry]:
+        entries = fs.children(folder)
+        if any(entry.name == commits.PENDING for entry in entries) and fs.children(f"{folder}/{commits.PENDING}"):
+            commits.finish(folder)
+            entries = fs.children(folder)
+        commits.remove_abandoned(entries)
+        return entries
+
+    def _named(self, uri: str) -> list[Entry]:
+        # The commit of a partition is pending in its table's folder.
+        folder = uri
+        while "=" in fs.split_uri(folder)[1]:
+            folder = fs.parent(folder)
+            self._watch(folder)
+        self._watch(uri)
+        entry = fs.status(uri)
+        return [entry] if entry else []
+
+    def matches(self, uri: str) -> list[Entry]:
+        system, path = fs.split_uri(uri)
+        found = []
+        for pattern in _without_braces(path):
+            names = [name for name in pattern.split("/") if name]
+            plain = next((index for index, name in enumerate(names) if _GLOB.search(name)), len(names))
+            level = self._named(f"{system}/" + "/".join(names[:plain]))
+            for name in names[plain:]:
+                wanted = _name_pattern(name)
+                level = [
+                    child
+                    for entry in level
+                    if entry.is_folder
+                    for child in self._children(entry.uri)
+                    if wanted.fullmatch(child.name) and (name[0] in "._" or not _is_hidden(child.name))
+                ]
+            found += level
+        return list({entry.uri: entry for entry in found}.values())
+
+    def leaves(self, entry: Entry) -> list[Entry]:
+        if not entry.is_folder:
+            return [] if _is_hidden(entry.name) else [entry]
+        visible = (child for child in self._children(entry.uri) if not _is_hidden(child.name))
+        return [leaf for child in visible for leaf in self.leaves(child)]
+
+
+def list_files(
+    uris: list[str], options: Mapping[str, str], given: StructType | None = None, must_exist: bool = True
+) -> Listing:
+    """The keys of `options` are in lower case. The types in `given` win over those that the folders' names suggest."""
+    while True:
+        scan = _Scan()
+        matches = [scan.matches(uri) for uri in uris]
+        roots = [(root, scan.leaves(root)) for found in matches for root in found]
+        if scan.is_current():
+            break
+    for uri, found in zip(uris, matches):
+        if must_exist and not found:
+            raise analysis_error("PATH_NOT_FOUND", f"Path does not exist: {fs.shown(uri)}.")
+    leaves = {leaf.uri: leaf for _, found in roots for leaf in found}
+    recursive = options.get("recursivefilelookup", "false").lower()
+    if recursive not in ("true", "false"):
+        raise _illegal(f"The option recursiveFileLookup is {recursive}, and must be true or false.")
+    schema, files = StructType(), [File(leaf, ()) for leaf in leaves.values()]
+    if recursive == "false":
+        bases = _base_folders([root for root, _ in roots], options)
+        schema, values = _partitions({fs.parent(uri) for uri in leaves}, bases, given)
+        if values:
+            files = [File(leaf, values[fs.parent(uri)]) for uri, leaf in leaves.items() if fs.parent(uri) in values]
+        else:
+            files = [
+                File(leaf, ()) for root, found in roots for leaf in found if root.uri in (leaf.uri, fs.parent(leaf.uri))
+            ]
+    return Listing(sorted(_filtered(files, options), key=lambda file: file.entry.uri), schema)
+
+
+def _base_folders(roots: list[Entry], options: Mapping[str, str]) -> set[str]:
+    """The search for key=value goes up from a file, and stops at these."""
+    if "basepath" not in options:
+        return {root.uri if root.is_folder else fs.parent(root.uri) for root in roots}
+    base = options["basepath"].removesuffix("/")
+    found = fs.status(base)
+    if not found or not found.is_folder:
+        raise _illegal(f"Option 'basePath' must be a directory, and {fs.shown(base)} is none.")
+    for root in roots:
+        if not f"{root.uri}/".startswith(f"{base}/"):
+            raise _illegal(f"Wrong basePath {fs.shown(base)} for the root path: {fs.shown(root.uri)}")
+    return {base}
+
+
+def _columns_of(leaf: str, bases: set[str]) -> tuple[list[tuple[str, str]], str]:
+    """Returns the names and escaped values in a folder's path, and the folder of the table that this implies."""
+    columns: list[tuple[str, str]] = []
+    folder = leaf
+    while folder not in bases and fs.parent(folder) != folder:
+        name, equals, raw = folder.rpartition("/")[2].partition("=")
+        if equals and not (name and raw):
+            raise error("SparkRuntimeException", "EMPTY_PARTITION_COLUMN", f"{fs.shown(folder)} lacks a name or value.")
+        if equals:
+            columns.insert(0, (partition_names.unescape(name), raw))
+        elif columns:
+            break
+        folder = fs.parent(folder)
+    return columns, folder if columns else leaf
+
+
+def _partitions(folders: set[str], bases: set[str], given: StructType | None) -> tuple[StructType, dict[str, tuple]]:
+    parsed = {folder: _columns_of(folder, bases) for folder in sorted(folders)}
+    found = {folder: columns for folder, (columns, _) in parsed.items() if columns}
+    if not found:
+        return StructType(), {}
+    tables = sorted({fs.shown(table) for _, table in parsed.values()})
+    if len({table.lower() for table in tables}) > 1:
+        text = (
+            f"Conflicting directory structures detected. Suspicious paths: {', '.join(tables[:5])}. If they are "
+            'partitions, set the option "basePath" to the table\'s folder. Otherwise load them separately and union them.'
+        )
+        raise error("SparkRuntimeException", "CONFLICTING_DIRECTORY_STRUCTURES", text)
+    layouts = {tuple(name.lower() for name, _ in columns): folder for folder, columns in found.items()}
+    if len(layouts) > 1:
+        examples = "; ".join(f"({', '.join(names)}) in {fs.shown(folder)}" for names, folder in layouts.items())
+        text = f"Conflicting partition column names detected: {examples}. All files need the same partition columns."
+        raise error("SparkRuntimeException", "CONFLICTING_PARTITION_COLUMN_NAMES", text)
+    known = {field.name.lower(): StructField(field.name, field.dataType) for field in given or ()}
+    fields = [
+        known.get(name.lower())
+        or StructField(name, partition_names.infer_type(columns[index][1] for columns in found.values()))
+        for index, (name, _) in enumerate(next(iter(found.values())))
+    ]
+    return StructType(fields), {
+        folder: tuple(partition_names.parse_value(raw, field) for (_, raw), field in zip(columns, fields))
+        for folder, columns in found.items()
+    }
+
+
+def _filtered(files: list[File], options: Mapping[str, str]) -> list[File]:
+    if "pathglobfilter" in options:
+        wanted = _name_pattern(options["pathglobfilter"])
+        files = [file for file in files if wanted.fullmatch(file.entry.name)]
+    for name, sign in ("modifiedBefore", -1), ("modifiedAfter", 1):
+        if (text := options.get(name.lower())) is None:
+            continue
+        try:
+            limit = datetime.datetime.fromisoformat(text)
+            if limit.tzinfo is None and "timezone" in options:
+                limit = limit.replace(tzinfo=_zone(options["timezone"]))
+        except (ValueError, KeyError):
+            text = f"The timestamp provided for the '{name}' option, or its time zone, is invalid: {text}."
+            raise analysis_error("", f"{text} The expected format is 'YYYY-MM-DDTHH:mm:ss'.") from None
+        files = [file for file in files if sign * (file.entry.modified_ms - limit.timestamp() * 1000) > 0]
+    return files
+
+
+def _zone(name: str) -> datetime.tzinfo | None:
+    if offset := re.fullmatch(r"(?:GMT|UTC)?([+-]\d\d:?\d\d)", name):
+        return datetime.datetime.strptime(offset[1], "%z").tzinfo
+    return datetime.timezone.utc if name in ("UTC", "Z") else zoneinfo.ZoneInfo(name)
+
+
+def _bytes(settings: Mapping[str, str], key: str, default: str) -> int:
+    match = re.fullmatch(r"(\d+)([kmgtp]?)b?", str(settings.get(key, default)).strip().lower())
+    if not match:
+        raise _illegal(f"{key} is {settings[key]}, and must be a size such as {default}.")
+    return int(match[1]) * 1024 ** ["", *"kmgtp"].index(match[2])
+
+
+def plan_splits(
+    files: Sequence[File], format: Format, parallelism: int, settings: Mapping[str, str]
+) -> list[list[tuple[Split, tuple]]]:
+    """Returns each task's splits with their partition values. The sizes are Spark's; the order is that of `files`."""
+    files = [file for file in files if file.entry.size]
+    open_cost = _bytes(settings, "spark.sql.files.openCostInBytes", "4m")
+    tasks = max(int(settings.get("spark.sql.files.minPartitionNum", parallelism)), 1)
+    share = sum(file.entry.size + open_cost for file in files) // tasks
+    limit = max(min(_bytes(settings, "spark.sql.files.maxPartitionBytes", "128m"), max(open_cost, share)), 1)
+    partitions: list[list[tuple[Split, tuple]]] = []
+    filled = 0
+    for entry, values in files:
+        step = limit if format.is_splittable(entry.uri) else entry.size
+        for start in range(0, entry.size, step):
+            length = min(step, entry.size - start)
+            if not partitions or filled + length > limit:
+                partitions.append([])
+                filled = 0
+            partitions[-1].append((Split(entry.uri, start, length, entry.size, entry.modified_ms), values))
+            filled += length + open_cost
+    return partitions
