@@ -145,7 +145,7 @@ class Write:
                 return False
             if found is None or mode in ("create", "append"):
                 self.abort()
-                text = f'Path {fs.shown(self.target)} already exists. Set mode as "overwrite" to overwrite the existing path.'
+                text = f'Path {fs.shown(self.target)} already exists. Set mode as "overwrite" to replace it.'
                 raise analysis_error("PATH_ALREADY_EXISTS", text)
             fs.delete(self.target, recursive=False)
 

@@ -200,7 +200,7 @@ def _partitions(folders: set[str], bases: set[str], given: StructType | None) ->
     if len({table.lower() for table in tables}) > 1:
         text = (
             f"Conflicting directory structures detected. Suspicious paths: {', '.join(tables[:5])}. If they are "
-            'partitions, set the option "basePath" to the table\'s folder. Otherwise load them separately and union them.'
+            'partitions, set the option "basePath" to the table\'s folder. Otherwise load each and union them.'
         )
         raise error("SparkRuntimeException", "CONFLICTING_DIRECTORY_STRUCTURES", text)
     layouts = {tuple(name.lower() for name, _ in columns): folder for folder, columns in found.items()}
