@@ -1,0 +1,137 @@
+"""Turns Sail's failures into the exceptions that Spark raises."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+from pyspark import errors as spark_errors
+
+from tusk import errors as tusk_errors
+from tusk._tables import errors
+from tusk._tracebacks import with_source_lines
+from tusk.errors import SparkException
+
+SHORT_TEXT = 300
+
+
+class WorkerLost(SparkException):
+    """The query has failed for a reason that passes, such as a lost worker or a failover. It may be run again."""
+
+
+_CLASS_OF_CONDITION = {
+    "DIVIDE_BY_ZERO": "ArithmeticException",
+    "REMAINDER_BY_ZERO": "ArithmeticException",
+    "INTERVAL_DIVIDED_BY_ZERO": "ArithmeticException",
+    "ARITHMETIC_OVERFLOW": "ArithmeticException",
+    "BINARY_ARITHMETIC_OVERFLOW": "ArithmeticException",
+    "CAST_OVERFLOW": "ArithmeticException",
+    "NUMERIC_VALUE_OUT_OF_RANGE": "ArithmeticException",
+    "CAST_INVALID_INPUT": "NumberFormatException",
+    "CANNOT_PARSE_TIMESTAMP": "DateTimeException",
+    "DATETIME_FIELD_OUT_OF_BOUNDS": "DateTimeException",
+    "INVALID_ARRAY_INDEX": "ArrayIndexOutOfBoundsException",
+    "INVALID_ARRAY_INDEX_IN_ELEMENT_AT": "ArrayIndexOutOfBoundsException",
+    "FAILED_READ_FILE": "SparkException",
+}
+_SQL_TYPES = {"Int8": "TINYINT", "Int16": "SMALLINT", "Int32": "INT", "Int64": "BIGINT", "Float32": "FLOAT"}
+_SQL_TYPES |= {"Float64": "DOUBLE", "Decimal128": "DECIMAL", "Date32": "DATE"}
+_TRY_CAST = "Use `try_cast` to return NULL instead."
+_MALFORMED = 'The value \'{}\' of the type "STRING" cannot be cast to "{}" because it is malformed. ' + _TRY_CAST
+
+# Sail's words, with Spark's condition and a text in which {} stands for those words. The first match counts.
+_CONDITIONS = (
+    (r"(?i)remainder by zero", "REMAINDER_BY_ZERO", "Remainder by zero. Use `try_mod` to return NULL instead."),
+    (r"(?i)divi(de|sion) by zero", "DIVIDE_BY_ZERO", "Division by zero. Use `try_divide` to return NULL instead."),
+    (r"Can't cast value|Cannot cast to Decimal.*Overflow", "CAST_OVERFLOW", "{}. " + _TRY_CAST),
+    (r"too (large|small) to store in a Decimal", "NUMERIC_VALUE_OUT_OF_RANGE.WITH_SUGGESTION", "{}."),
+    (r"(?i)arithmetic overflow|overflow happened", "ARITHMETIC_OVERFLOW", "{}. Use a wider type."),
+    (r"element_at.*out of bounds", "INVALID_ARRAY_INDEX_IN_ELEMENT_AT", "{}. Use `try_element_at` to get NULL."),
+    (r"(?i)array.*index.*out of bounds", "INVALID_ARRAY_INDEX", "{}. Use `get` to return NULL instead."),
+    (
+        r"datetime (field|literal|value)|at byte offset \d|Error parsing (timestamp|date)",
+        "CANNOT_PARSE_TIMESTAMP",
+        "A text could not be parsed: {}. Use `try_to_timestamp` to return NULL instead.",
+    ),
+    (r"Object at location .* not found|FileNotFound", "FAILED_READ_FILE.FILE_NOT_EXIST", "{}. Read the table again."),
+    (r"(?i)(parquet|csv|json|avro|object ?store|hdfs|\bio) error|AccessControl", "FAILED_READ_FILE.NO_HINT", "{}"),
+)
+_FAILOVER = re.compile(r"StandbyException|RetriableException|SafeModeException|(?i:no active namenode)")
+_LOST = re.compile(
+    r"h2 protocol error|Connection (refused|reset)|transport error|tcp connect error|[Bb]roken pipe|lost worker"
+    r"|error reading a body from connection|worker heartbeat|RPC (listener|connection)"
+)
+_MEMORY = re.compile(r"Resources exhausted|Failed to allocate|allocation failed|Not enough memory")
+_WRAPPING = re.compile(r"^((error in DataFusion|External error|(Execution|Arrow|Cast|Invalid argument) error): )+")
+_TRACEBACK = "Traceback (most recent call last):\n"
+_FRAME = re.compile(r'^  File "(.*)", line \d+.*\n(?:    .*\n)*', re.MULTILINE)
+# Sail's own Python code has a bare file name.
+_NOT_THE_USERS = re.compile(r"^spark\.py$|/(pyspark|pysail|tusk_cloudpickle|tusk_spark_client)/|/tusk/(_\w+/|\w+\.py$)")
+
+
+def translated(grpc_error: Any) -> Exception:
+    whole = grpc_error.details() or ""
+    if grpc_error.code().name in ("UNAVAILABLE", "CANCELLED"):
+        return SparkException(
+            "The SQL engine has ended, most likely for lack of memory: give the machine more, or lower "
+            "spark.executor.memory so that queries spill to disk sooner, and start a new SparkSession"
+        )
+    if _TRACEBACK in whole:
+        return _from_python(whole[whole.index(_TRACEBACK) :])
+    text = _WRAPPING.sub("", " ".join(whole.split()))
+    # Texts that quote the user's data come first, since the data may hold any of the words that are looked for later.
+    if named := re.match(r"(?:[^'\"\[]*: )?\[([A-Z][A-Z_.]{4,})\] ?(.*)", text):
+        return _with_condition(named[1], named[2])
+    if cast := re.search(r"Cannot cast (?:string|value) '(.*)' to value of (\w+)", text):
+        target = _SQL_TYPES.get(cast[2], cast[2].upper())
+        return _with_condition("CAST_INVALID_INPUT", _MALFORMED.format(cast[1], target))
+    if cast := re.match(r"invalid (timestamp|date): (.*)", text):
+        return _with_condition("CAST_INVALID_INPUT", _MALFORMED.format(cast[2], cast[1].upper()))
+    short = text if len(text) <= SHORT_TEXT else f"{text[:SHORT_TEXT]} ..."
+    if _MEMORY.search(text):
+        return SparkException(f"The query needs more memory: raise spark.executor.memory (Sail says: {short})")
+    if _FAILOVER.search(text):
+        return WorkerLost(f"No NameNode was active while the query ran: run it again (Sail says: {short})")
+    if _LOST.search(text):
+        return WorkerLost(f"A worker was lost while the query ran: run it again (Sail says: {short})")
+    if "No space left on device" in text:
+        return SparkException(f"The disk is full: free some, or name another in spark.local.dir (Sail says: {short})")
+    for pattern, condition, form in _CONDITIONS:
+        if re.search(pattern, text):
+            return _with_condition(condition, form.format(short.rstrip(".")))
+    return errors.refusal(f"This query (Sail says: {short})")
+
+
+def _with_condition(condition: str, text: str) -> Exception:
+    kind = _CLASS_OF_CONDITION.get(condition.partition(".")[0], "SparkRuntimeException")
+    if condition == "CAST_INVALID_INPUT":
+        if re.search(r'cast to "(DATE|TIME)', text):
+            kind = "DateTimeException"
+        elif 'cast to "BOOLEAN"' in text:
+            kind = "SparkRuntimeException"
+    return errors.error(kind, condition, text)
+
+
+def _from_python(traceback: str) -> Exception:
+    traceback = traceback.rstrip() + "\n"
+    frames = list(_FRAME.finditer(traceback))
+    if frames and "tusk/_tables/" in frames[-1][1]:
+        if ours := _our_exception(traceback[frames[-1].end() :].strip()):
+            return ours
+    shown = _FRAME.sub(lambda frame: "" if _NOT_THE_USERS.search(frame[1]) else frame[0], traceback)
+    message = "\n  An exception was thrown from the Python worker. Please see the stack trace below.\n"
+    return spark_errors.PythonException(message=message + with_source_lines(shown).rstrip())
+
+
+def _our_exception(last_line: str) -> Exception | None:
+    """Returns the exception that our code has raised inside of Sail, or None if it is not meant for users."""
+    name, _, text = last_line.partition(": ")
+    module, _, kind = name.rpartition(".")
+    if module in ("tusk.errors", "py4j.protocol"):
+        return getattr(tusk_errors, kind, SparkException)(text)
+    if module.startswith("pyspark.errors") and hasattr(spark_errors, kind):
+        named = re.match(r"\[([A-Z][A-Z_.0-9]*)\] (.*)", text, re.DOTALL)
+        return errors.error(kind, *(named.groups() if named else ("", text)))
+    if kind == "WorkerLost" or _FAILOVER.search(text) or _LOST.search(text):
+        return WorkerLost(text.partition("\n")[0])
+    return None

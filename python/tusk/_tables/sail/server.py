@@ -1,0 +1,335 @@
+"""Sail's server as a child of the program, and the calls to it.
+
+Starting it needs neither gRPC nor Arrow nor the client, so that the program can import those meanwhile.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import threading
+import uuid
+import weakref
+from collections.abc import Iterator, Mapping
+from typing import TYPE_CHECKING, Any
+
+from tusk._driver.settings import size
+from tusk._installation import home
+from tusk._tables import requirements
+from tusk._tables.sail import main, settings
+from tusk.errors import PySparkRuntimeError, SparkException
+
+if TYPE_CHECKING:
+    import pyarrow as pa
+    from pyspark.sql.connect import proto
+
+    from tusk._tables.sail.workers import Workers
+    from tusk.context import SparkContext
+
+STARTS = 3  # Another process may take the port that the server has chosen.
+STOP_SECONDS = 60  # The server deletes files before it ends.
+BRIEF_CALL_SECONDS = 5
+_CHANNEL_OPTIONS = (
+    ("grpc.max_send_message_length", -1),
+    ("grpc.max_receive_message_length", -1),
+    ("grpc.max_metadata_size", 1 << 24),  # The text of a failure travels as metadata.
+    ("grpc.absolute_max_metadata_size", 1 << 24),
+    ("grpc.enable_http_proxy", 0),
+)
+_servers: weakref.WeakSet[Server] = weakref.WeakSet()
+
+
+class Server:
+    """Any number of threads may call it.
+
+    Nothing but settings may be kept in Sail's session: on workers it is replaced whenever they must start anew.
+    """
+
+    def __init__(self, context: SparkContext, tasks: int, on_workers: bool, environment: dict[str, str]) -> None:
+        self._context = context
+        self._turn = threading.RLock()  # It guards the connection, the session and the running queries.
+        self._orders_turn = threading.RLock()
+        self._orders = -1
+        self._stopped = False
+        self._uris: set[str] = set()
+        self._told_path: object = None
+        self._channel: Any = None
+        self._stub: Any = None
+        self._session = str(uuid.uuid4())
+        self._settings: dict[str, str] = {}
+        self._running: dict[Any, list[Exception]] = {}  # Each query's call, with the reasons why we have ended it.
+        self._workers: Workers | None = None
+        self._guard = os.path.join(home(), "lib", main.GUARD)
+        if not os.path.exists(self._guard):
+            raise PySparkRuntimeError(f"{self._guard} is missing: install tusk-hadoop again")
+        self._folder = tempfile.mkdtemp(prefix="sail-", dir=context._driver.folder or os.getcwd())
+        pool_bytes = size(context._conf, "spark.executor.memory", f"{settings.machine_bytes() // 2}b")
+        environment = {**context.environment, **environment}
+        self._variables = {
+            **os.environ,
+            **settings.server_variables(tasks),
+            **settings.process_variables(self._folder, pool_bytes, environment),
+            main.FILES_ROOT_VARIABLE: context._driver.files_root,
+        }
+        if client := os.environ.get("TUSK_SPARK_CLIENT") or requirements.client_folder():
+            self._variables["TUSK_SPARK_CLIENT"] = client
+        if on_workers:
+            from tusk._tables.sail import workers
+
+            self._workers = workers.Workers(context, self._guard, client, environment, self._fail_queries)
+            self._workers.begin(self._session)
+            self._variables.update(self._workers.server_variables(self._folder))
+        _servers.add(self)
+        self._start()
+
+    def schema(self, relation: proto.Relation) -> proto.DataType:
+        return self._analyze(schema={"plan": {"root": relation}}).schema.schema
+
+    def explain(self, relation: proto.Relation, extended: bool) -> str:
+        mode = "EXPLAIN_MODE_EXTENDED" if extended else "EXPLAIN_MODE_SIMPLE"
+        return self._analyze(explain={"plan": {"root": relation}, "explain_mode": mode}).explain.explain_string
+
+    def execute(self, relation: proto.Relation, settings: Mapping[str, str]) -> Iterator[pa.RecordBatch]:
+        """Yields at least one batch. The query begins with the first `next`, and ends when the generator is closed."""
+        with self._turn, _translating():
+            self._connect()
+            if self._workers:
+                self._prepare_workers(self._workers)
+            self._synchronize(settings)
+            query = self._begin(relation)
+        yield from self._batches(*query)
+
+    def remove_at_end(self, uri: str) -> None:
+        """Has the server delete a file or folder when it ends, which it also does if the program is killed."""
+        with self._orders_turn:
+            self._uris.add(uri)
+            self._order("+", uri)
+
+    def keep(self, uri: str) -> None:
+        with self._orders_turn:
+            self._uris.discard(uri)
+            self._order("-", uri)
+
+    def alive(self) -> bool:
+        return not self._stopped and self._process.poll() is None
+
+    def stop(self) -> None:
+        if self._workers and not self._stopped:
+            self._workers.stop()
+        with self._orders_turn:
+            if self._stopped:
+                return
+            self._stopped = True
+            self._fail_queries(SparkException("The query was cancelled because the SparkSession was stopped"))
+            self._close_orders()
+            try:
+                self._process.wait(STOP_SECONDS)
+            except subprocess.TimeoutExpired:
+                os.killpg(self._process.pid, signal.SIGKILL)
+                self._process.wait()
+            if self._process.returncode != 0:  # It has not deleted anything.
+                self._remove_here()
+            if self._channel is not None:
+                self._channel.close()
+            self._answer.close()
+            shutil.rmtree(self._folder, ignore_errors=True)
+
+    def _remove_here(self) -> None:
+        from tusk._tables.files import file_systems
+
+        for uri in self._uris:
+            with contextlib.suppress(OSError):
+                file_systems.delete(uri)
+
+    def _start(self) -> None:
+        with self._orders_turn, contextlib.ExitStack() as childs_ends:
+            if self._stopped:
+                raise PySparkRuntimeError("The SparkSession has been stopped: make a new one")
+            self._close_orders()
+            guard = os.open(self._guard, os.O_RDONLY)
+            orders, self._orders = os.pipe()
+            answer_here, answer = os.pipe()
+            for descriptor in (guard, orders, answer):
+                childs_ends.callback(os.close, descriptor)
+            self._answer = open(answer_here, "rb")
+            self._process = subprocess.Popen(
+                main.command("server", answer, sys.path),
+                stdin=orders,
+                stdout=2,  # As in Spark, what a function prints is not part of the program's output.
+                env=main.guarded(self._variables, guard),
+                pass_fds=(guard, answer),
+                start_new_session=True,  # Sail would end at the Ctrl-C that is meant for one query.
+            )
+            self._port = ""
+            for uri in self._uris:
+                self._order("+", uri)
+
+    def _order(self, sign: str, value: object) -> None:
+        line = f"{sign}{json.dumps(value)}\n".encode()
+        with self._orders_turn, contextlib.suppress(BrokenPipeError):
+            while line and self._orders >= 0:
+                line = line[os.write(self._orders, line) :]
+
+    def _close_orders(self) -> None:
+        orders, self._orders = self._orders, -1
+        if orders >= 0:
+            os.close(orders)
+
+    def _connect(self) -> None:
+        """Waits until the server listens, and tells it of the modules that the program has added."""
+        if self._stopped:
+            raise PySparkRuntimeError("The SparkSession has been stopped: make a new one")
+        if self._stub is None:
+            import grpc
+            from pyspark.sql.connect.proto import base_pb2_grpc
+
+            self._channel = grpc.insecure_channel(f"127.0.0.1:{self._wait_for_port()}", _CHANNEL_OPTIONS)
+            self._stub = base_pb2_grpc.SparkConnectServiceStub(self._channel)
+        path = list(sys.path), self._context._added.uris(archives=False)
+        if path != self._told_path:
+            self._order("=", main.module_path(sys.path))
+            self._told_path = path
+
+    def _wait_for_port(self) -> int:
+        for left in reversed(range(STARTS)):
+            self._port = self._port or self._answer.readline().decode().strip()
+            if self._port.isdigit():
+                return int(self._port)
+            if self._port:
+                raise PySparkRuntimeError(self._port)
+            self._process.wait()
+            if left:
+                self._answer.close()
+                self._start()
+        raise SparkException(f"The SQL engine ended with {self._process.returncode} at its start: see the lines above")
+
+    def _request(self, kind: str, **fields: Any) -> Any:
+        from pyspark.sql.connect import proto
+
+        return getattr(proto, kind)(session_id=self._session, user_context={"user_id": "tusk"}, **fields)
+
+    def _analyze(self, **question: Any) -> Any:
+        with _translating():
+            with self._turn:
+                self._connect()
+                request = self._request("AnalyzePlanRequest", **question)
+            return self._stub.AnalyzePlan(request)
+
+    def _synchronize(self, settings: Mapping[str, str]) -> None:
+        import grpc
+
+        wanted = {key: value for key, value in settings.items() if key.startswith("spark.sql.")}
+        changes: list[dict[str, Any]] = [{"unset": {"keys": [key]}} for key in self._settings.keys() - wanted.keys()]
+        for key, value in wanted.items():
+            if self._settings.get(key) != value:
+                changes.append({"set": {"pairs": [{"key": key, "value": value}]}})
+        for change in changes:
+            try:
+                self._stub.Config(self._request("ConfigRequest", operation=change))
+            except grpc.RpcError as error:  # Sail rejects some keys that mean nothing to it.
+                if error.code() == grpc.StatusCode.UNAVAILABLE:
+                    raise
+        self._settings = wanted
+
+    def _prepare_workers(self, workers: Workers) -> None:
+        """Sail asks for all of its workers only at the start of a session, so a new session brings them back."""
+        import grpc
+        from pyspark.sql.connect import proto
+
+        from tusk._tables.sail.failures import WorkerLost
+
+        if workers.unusable() or (workers.some_have_ended() and not self._running):
+            self._fail_queries(WorkerLost("The SQL workers were started anew while the query ran"))
+            release = self._request("ReleaseSessionRequest")
+            self._session = str(uuid.uuid4())
+            earlier, self._settings = self._settings, {}
+            workers.begin(self._session)
+            with contextlib.suppress(grpc.RpcError):
+                self._stub.ReleaseSession(release, timeout=BRIEF_CALL_SECONDS)
+            self._synchronize(earlier)
+
+        def count_ready() -> int:
+            text = f"SELECT 1 FROM system.cluster.workers WHERE status = 'RUNNING' AND session_id = '{self._session}'"
+            return sum(map(len, self._batches(*self._begin(proto.Relation(sql={"query": text})))))
+
+        workers.wait_until_ready(count_ready)
+
+    def _begin(self, relation: proto.Relation) -> tuple[Any, Any]:
+        """Returns the call, and the request that interrupts it."""
+        operation = str(uuid.uuid4())
+        request = self._request("ExecutePlanRequest", operation_id=operation, plan={"root": relation})
+        call = self._stub.ExecutePlan(request)
+        self._running[call] = []
+        if self._workers and (failure := self._workers.failure):  # It may have come before the call was listed.
+            self._fail_queries(failure)
+        by_id = "INTERRUPT_TYPE_OPERATION_ID"
+        return call, self._request("InterruptRequest", interrupt_type=by_id, operation_id=operation)
+
+    def _batches(self, call: Any, interrupt: Any) -> Iterator[pa.RecordBatch]:
+        import grpc
+        import pyarrow as pa
+
+        from tusk._tables.sail.failures import WorkerLost, translated
+
+        try:
+            schema, empty = pa.schema([]), True
+            for response in call:
+                if response.HasField("arrow_batch"):
+                    reader = pa.ipc.open_stream(response.arrow_batch.data)
+                    schema = reader.schema
+                    for batch in reader:
+                        empty = False
+                        yield batch
+                elif response.HasField("schema") and not schema.names:
+                    from pyspark.sql.connect.types import proto_schema_to_pyspark_data_type
+                    from pyspark.sql.pandas.types import to_arrow_schema
+
+                    schema = to_arrow_schema(proto_schema_to_pyspark_data_type(response.schema), timezone="UTC")
+            if empty:
+                yield pa.RecordBatch.from_pylist([], schema)
+        except grpc.RpcError as error:
+            failure = self._running[call][0] if self._running[call] else translated(error)
+            if self._workers and isinstance(failure, WorkerLost) and not self._running[call]:
+                failure = self._workers.cause_of(failure)
+            raise failure from None
+        finally:
+            del self._running[call]
+            call.cancel()
+            if self.alive():  # Sail keeps the last batches even of a finished query until it is interrupted.
+                with contextlib.suppress(grpc.RpcError, ValueError):
+                    self._stub.Interrupt(interrupt, timeout=BRIEF_CALL_SECONDS)
+
+    def _fail_queries(self, failure: Exception) -> None:
+        """Takes no lock, since the thread that holds it may be waiting for one of these queries."""
+        for call, reasons in self._running.copy().items():
+            reasons.append(failure)
+            call.cancel()
+
+
+@contextlib.contextmanager
+def _translating() -> Iterator[None]:
+    import grpc
+
+    from tusk._tables.sail.failures import translated
+
+    try:
+        yield
+    except grpc.RpcError as error:
+        raise translated(error) from None
+
+
+def _forget_in_forked_child() -> None:
+    """The server belongs to the parent, and must end with it."""
+    for server in _servers:
+        server._stopped = True
+        server._turn, server._orders_turn = threading.RLock(), threading.RLock()
+        server._close_orders()
+
+
+os.register_at_fork(after_in_child=_forget_in_forked_child)

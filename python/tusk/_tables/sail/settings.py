@@ -1,0 +1,48 @@
+"""The environment variables by which Sail's server and workers are configured."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+from collections.abc import Mapping
+from html import escape
+
+from tusk._tables.files.file_systems import SETTINGS_VARIABLE
+
+
+def process_variables(folder: str, pool_bytes: int, environment: Mapping[str, str]) -> dict[str, str]:
+    """Returns `environment` with what every Sail process needs. `folder` gets its spill files and core-site.xml."""
+    properties = "".join(
+        f"<property><name>{escape(key, False)}</name><value>{escape(str(value), False)}</value></property>\n"
+        for key, value in json.loads(environment.get(SETTINGS_VARIABLE) or "{}").items()
+    )
+    with open(os.path.join(folder, "core-site.xml"), "w", encoding="utf-8") as file:
+        file.write(f"<configuration>\n{properties}</configuration>\n")
+    return {
+        "RUST_LOG": os.environ.get("TUSK_SAIL_LOG", "off"),  # Failures reach the program as exceptions.
+        "SAIL_RUNTIME__MEMORY_POOL__TYPE": "fair",
+        "SAIL_RUNTIME__MEMORY_POOL__FAIR__MAX_SIZE": str(pool_bytes),
+        "SAIL_RUNTIME__TEMPORARY_FILES__PATHS": json.dumps([folder], ensure_ascii=False),
+        "SAIL_RUNTIME__TEMPORARY_FILES__MAX_SIZE": str(1 << 50),  # The disk is the limit.
+        **environment,
+        "HADOOP_CONF_DIR": folder,
+    }
+
+
+def server_variables(tasks: int) -> dict[str, str]:
+    return {
+        "SAIL_MODE": "local",
+        "SAIL_SPARK__SESSION_TIMEOUT_SECS": str(10**8),  # By default a pause of 15 minutes ends the session.
+        "SAIL_CATALOG__LIST": '[{name="spark_catalog", type="memory", initial_database=["default"]}]',
+        "SAIL_EXECUTION__DEFAULT_PARALLELISM": str(tasks),
+    }
+
+
+def machine_bytes() -> int:
+    """Returns the machine's memory, or the limit of the container that this process is in."""
+    sizes = [os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")]
+    for path in ("/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"):
+        with contextlib.suppress(OSError, ValueError), open(path) as file:
+            sizes.append(int(file.read()))
+    return min(sizes)
