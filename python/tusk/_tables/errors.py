@@ -14,7 +14,7 @@ def error(kind: str, condition: str, text: str) -> Exception:
     message = f"[{condition}] {text}" if condition else text
     if kind == "SparkException":
         return SparkException(message)
-    return getattr(errors, kind)(message=message, errorClass=condition or None, messageParameters={})
+    return getattr(errors, kind)(message=text, errorClass=condition or None, messageParameters={})
 
 
 def analysis_error(condition: str, text: str) -> Exception:

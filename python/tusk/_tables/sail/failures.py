@@ -58,8 +58,8 @@ _CONDITIONS = (
 )
 _FAILOVER = re.compile(r"StandbyException|RetriableException|SafeModeException|(?i:no active namenode)")
 _LOST = re.compile(
-    r"h2 protocol error|Connection (refused|reset)|transport error|tcp connect error|[Bb]roken pipe|lost worker"
-    r"|error reading a body from connection|worker heartbeat|RPC (listener|connection)"
+    r"(?i)h2 protocol error|connection (refused|reset|closed|error)|transport error|tcp connect error|broken pipe"
+    r"|lost worker|error reading a body from connection|worker heartbeat|RPC (listener|connection)"
 )
 _MEMORY = re.compile(r"Resources exhausted|Failed to allocate|allocation failed|Not enough memory")
 _WRAPPING = re.compile(r"^((error in DataFusion|External error|(Execution|Arrow|Cast|Invalid argument) error): )+")

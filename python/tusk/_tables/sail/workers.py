@@ -1,0 +1,280 @@
+"""Sail's workers on a cluster. Each is a service task in one of the session's runners."""
+
+from __future__ import annotations
+
+import contextlib
+import io
+import ipaddress
+import os
+import pwd
+import re
+import shutil
+import socket
+import subprocess
+import sys
+import tarfile
+import tempfile
+import threading
+import time
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from tusk._driver.settings import size
+from tusk._installation import home
+from tusk._tables import requirements
+from tusk._tables.sail import main, settings
+from tusk._tables.sail.pods import PodApi
+from tusk._worker.task import Task, return_records
+from tusk.broadcast import Broadcast
+from tusk.errors import SparkException
+from tusk.files import SparkFiles
+
+if TYPE_CHECKING:
+    from tusk.context import SparkContext
+
+SLOTS = 1024  # All tasks of a query must have a slot at the same time.
+IDLE_SECONDS = 20
+# So long a query waits for the other workers once the first is there. A busy cluster may have no room for them.
+PATIENCE_SECONDS = 5
+# Hash joins cannot spill, so runners with less memory than this sort and merge.
+HASH_JOIN_BYTES = 4 << 30
+# Sail's pool counts neither Python nor the buffers of shuffles and files, so it gets only a part of the runner.
+POOL_SHARE = 4
+JOB_ACCOUNT = "tusk-job"
+_CLIENT_COPY, _WORK_FOLDER = ".tusk-spark-client", ".tusk-sail"
+
+
+class Workers:
+    """The workers of one of Sail's sessions at a time. `fail_queries` is called when one of them ends unasked."""
+
+    def __init__(
+        self,
+        context: SparkContext,
+        guard: str,
+        client: str,
+        environment: dict[str, str],
+        fail_queries: Callable[[Exception], None],
+    ) -> None:
+        self._context, self._client, self._fail_queries = context, client, fail_queries
+        self._count = max(int(context._link.call("runners")[0]), 1)
+        self._address = _driver_address(context)
+        self._environment = {**environment, "TUSK_SAIL_WORKER": "1"}
+        with open(guard, "rb") as file:
+            self._guard = file.read()
+        self._turn, self._packing = threading.Lock(), threading.Lock()
+        self._packed_client: Broadcast[bytes] | None = None
+        self._threads: list[threading.Thread] = []
+        self._session = ""
+        self._files = self._added_files()
+        self._awaited = self._some_have_ended = False
+        self._failed = threading.Event()
+        self.failure: Exception | None = None
+        self._api = PodApi(self._launch)
+
+    def server_variables(self, folder: str) -> dict[str, str]:
+        """Returns what makes the server ask us for workers."""
+        kubeconfig = os.path.join(folder, "kubeconfig")
+        self._api.write_kubeconfig(kubeconfig)
+        roomy = size(self._context._conf, "spark.executor.memory", "0") >= HASH_JOIN_BYTES
+        cluster = {
+            "DRIVER_LISTEN_HOST": self._address,
+            "DRIVER_EXTERNAL_HOST": self._address,
+            "WORKER_INITIAL_COUNT": self._count,
+            "WORKER_MAX_COUNT": self._count,
+            "WORKER_TASK_SLOTS": SLOTS,
+            "WORKER_MAX_IDLE_TIME_SECS": IDLE_SECONDS,
+            "WORKER_HEARTBEAT_INTERVAL_SECS": 1,
+            "WORKER_HEARTBEAT_TIMEOUT_SECS": 30,  # The end of a worker's task tells us sooner.
+            "WORKER_LAUNCH_TIMEOUT_SECS": 10**6,  # Like any job, a query waits for room on the cluster.
+            "TASK_LAUNCH_TIMEOUT_SECS": 10**6,
+            "TASK_MAX_ATTEMPTS": 1,  # The program repeats a query, and only if that can help.
+        }
+        return {
+            "KUBECONFIG": kubeconfig,
+            "SAIL_MODE": "kubernetes-cluster",
+            "SAIL_OPTIMIZER__PREFER_HASH_JOIN": str(roomy).lower(),
+            "TUSK_ALLOWED_UIDS": _allowed_uids(os.geteuid()),
+            # The pod API's client would send its token to a proxy.
+            **dict.fromkeys(("HTTPS_PROXY", "https_proxy"), ""),
+            **{f"SAIL_CLUSTER__{name}": str(value) for name, value in cluster.items()},
+        }
+
+    def begin(self, session: str) -> None:
+        """Ends the workers that there are. From now on only this session gets any."""
+        with self._turn:
+            self._session, self._files = session, self._added_files()
+            self._awaited = self._some_have_ended = False
+            self.failure = None
+            self._failed.clear()
+            threads = self._threads = [thread for thread in self._threads if thread.is_alive()]
+            names = {thread.name for thread in threads}
+        # A task that was about to begin is not found at the first time. A dead engine ends all of them.
+        for thread in threads:
+            while thread.is_alive():
+                self._context._jobs.stop_services(lambda job: job.name in names)
+                thread.join(0.02)
+
+    def stop(self) -> None:
+        self.begin("")
+        self._api.stop()
+
+    def unusable(self) -> bool:
+        """A worker sees only the files that the program had added when it started."""
+        return self.failure is not None or self._files != self._added_files()
+
+    def some_have_ended(self) -> bool:
+        return self._some_have_ended
+
+    def wait_until_ready(self, count_ready: Callable[[], int]) -> None:
+        """Waits once in a session. Sail itself would give a whole query to the first worker that comes."""
+        deadline = float("inf")
+        while not self._awaited and time.monotonic() < deadline and (ready := count_ready()) < self._count:
+            if ready:
+                deadline = min(deadline, time.monotonic() + PATIENCE_SECONDS)
+            time.sleep(0.05)
+        self._awaited = True
+
+    def cause_of(self, lost: Exception) -> Exception:
+        """Sail often notices a lost worker before the runner has said why it has ended."""
+        self._failed.wait(1)
+        self.failure = self.failure or lost
+        return self.failure
+
+    def _added_files(self) -> tuple[int, int]:
+        return len(self._context._added.to_fetch), len(self._context._added.python_files)
+
+    def _launch(self, variables: dict[str, str]) -> None:
+        with self._turn:
+            if variables.get("SAIL_CLUSTER__SESSION_ID") == self._session:
+                name = f"SQL worker {variables['SAIL_CLUSTER__WORKER_ID']}"
+                thread = threading.Thread(target=self._run, args=(self._session, variables), name=name, daemon=True)
+                self._threads = [*self._threads, thread]
+                thread.start()
+
+    def _run(self, session: str, variables: dict[str, str]) -> None:
+        context = self._context
+        failure: Exception | None
+        try:
+            context.setJobDescription(threading.current_thread().name)
+            variables.pop("RUST_LOG", None)
+            environment = {**variables, **self._environment}
+            start = _Start(environment, self._guard, self._client, self._client_tar(), self._address, os.geteuid())
+            problems = context._run(context.parallelize([0], 1)._node(), start, [], "", service=True)
+            failure = SparkException(problems[0]) if problems else None
+        except Exception as error:
+            failure = _worker_failure(error)
+        with self._turn:
+            if session == self._session:
+                self._some_have_ended = True
+                if failure and not self.failure:
+                    self.failure = failure
+                    self._failed.set()
+                    self._fail_queries(failure)
+
+    def _client_tar(self) -> Broadcast[bytes]:
+        def without_caches(member: tarfile.TarInfo) -> tarfile.TarInfo | None:
+            return None if member.name.endswith("__pycache__") else member
+
+        with self._packing:
+            if self._packed_client is None:
+                packed = io.BytesIO()
+                with tarfile.open(fileobj=packed, mode="w", dereference=True, format=tarfile.GNU_FORMAT) as tar:
+                    tar.add(self._client, ".", filter=without_caches)
+                self._packed_client = self._context.broadcast(packed.getvalue())
+            return self._packed_client
+
+
+def _worker_failure(error: Exception) -> Exception:
+    from tusk._tables.sail.failures import WorkerLost
+
+    text = str(error).strip()
+    if "spark.executor.memory" in text or "Traceback" in text:  # It would happen again.
+        return SparkException(text)
+    return WorkerLost(f"A worker was lost while the query ran: run it again ({' '.join(text.split())})")
+
+
+@dataclass
+class _Start:
+    """The sink of a service task. It replaces the Python worker by Sail's, or returns the line that says why not."""
+
+    environment: dict[str, str]
+    guard: bytes
+    client: str
+    packed_client: Broadcast[bytes]
+    driver_address: str
+    owner: int
+
+    def __call__(self, task: Task, records: Iterator[Any]) -> None:
+        host = os.environ.get("NM_HOST", "localhost")
+        if problem := requirements.problem():
+            return_records(task, iter([f"On the worker {host}: {problem}"]))
+            return
+        address = socket.gethostbyname(host)
+        if _is_loopback(address) and not _is_loopback(self.driver_address):  # Debian maps its own name to 127.0.1.1.
+            address = _address_towards(self.driver_address)
+        folder = os.path.abspath(_WORK_FOLDER)
+        shutil.rmtree(folder, ignore_errors=True)  # An earlier worker may have left spill files.
+        os.mkdir(folder)
+        variables = {
+            **os.environ,
+            **settings.process_variables(folder, task.memory_bytes // POOL_SHARE, self.environment),
+            "SAIL_CLUSTER__WORKER_LISTEN_HOST": address,
+            "SAIL_CLUSTER__WORKER_EXTERNAL_HOST": address,
+            "TUSK_ALLOWED_UIDS": _allowed_uids(self.owner),
+            "TUSK_SPARK_CLIENT": self._client_folder(),
+            main.FILES_ROOT_VARIABLE: SparkFiles.getRootDirectory(),
+        }
+        guard = os.memfd_create(main.GUARD, 0)
+        os.write(guard, self.guard)
+        assert task._channel is not None
+        channel = os.dup(task._channel.socket.fileno())
+        os.set_inheritable(channel, True)
+        os.execve(sys.executable, main.command("worker", channel, sys.path), main.guarded(variables, guard))
+
+    def _client_folder(self) -> str:
+        if os.access(os.path.join(self.client, "worker.py"), os.R_OK):
+            return self.client
+        if not os.path.isdir(_CLIENT_COPY):
+            unpacked = tempfile.mkdtemp(prefix=_CLIENT_COPY, dir=".")
+            with tarfile.open(fileobj=io.BytesIO(self.packed_client.value)) as tar:
+                tar.extraction_filter = getattr(tarfile, "data_filter", None)
+                tar.extractall(unpacked)
+            os.rename(unpacked, _CLIENT_COPY)
+        return os.path.abspath(_CLIENT_COPY)
+
+
+def _allowed_uids(owner: int) -> str:
+    """NodeManagers that run as root start containers under an account of their own."""
+    uids = [owner]
+    with contextlib.suppress(KeyError):
+        uids.append(pwd.getpwnam(JOB_ACCOUNT).pw_uid)
+    return ",".join(map(str, uids))
+
+
+def _driver_address(context: SparkContext) -> str:
+    """Returns the address at which workers reach this machine."""
+    for chosen in (context._conf.get("spark.driver.host"), os.environ.get("NM_HOST")):
+        if chosen and not ipaddress.ip_address(address := socket.gethostbyname(chosen)).is_unspecified:
+            if chosen != os.environ.get("NM_HOST") or not _is_loopback(address):
+                return address
+    command = [os.path.join(home(), "bin/tusk"), "yarn", "node", "-list"]
+    listed = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True)
+    if listed.returncode != 0:
+        why = " ".join(listed.stderr.split())
+        raise SparkException(f"The cluster's workers cannot be listed ({why}): name this machine in spark.driver.host")
+    for host in re.findall(r"^\s*(\S+):\d+\s+RUNNING", listed.stdout, re.MULTILINE):
+        with contextlib.suppress(OSError):
+            if not _is_loopback(address := _address_towards(host)):
+                return address
+    return "127.0.0.1"
+
+
+def _address_towards(host: str) -> str:
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as probe:
+        probe.connect((host, 9))  # This only chooses a route. Nothing is sent.
+        return probe.getsockname()[0]
+
+
+def _is_loopback(address: str) -> bool:
+    return ipaddress.ip_address(address).is_loopback
