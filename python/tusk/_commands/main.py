@@ -1,4 +1,4 @@
-"""Reads the command line and runs one of the three commands."""
+"""Reads the command line and runs one of the commands."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ DRIVER_PYTHON = "spark.pyspark.driver.python"
 
 
 def main(words: list[str]) -> None:
-    commands = {"submit": _submit, "pyspark": _prompt, "kernel": _kernel}
+    commands = {"submit": _submit, "pyspark": _prompt, "sql": _sql, "kernel": _kernel}
     if not words or words[0] not in commands:
         sys.exit(f"usage: python -m tusk {'|'.join(commands)} [OPTION]...")
     commands[words[0]](words[1:])
@@ -88,6 +88,25 @@ def _prompt(words: list[str]) -> None:
     if sys.stdin.isatty():
         getattr(sys, "__interactivehook__", lambda: None)()  # It brings history and completion.
     code.interact(banner, local=vars(module), exitmsg="")
+
+
+def _sql(words: list[str]) -> None:
+    from tusk._commands import sql
+
+    parser = Parser("sql", "Runs SQL statements. Without -e or -f it is a prompt.")
+    source = parser.add_mutually_exclusive_group()
+    source.add_argument("-e", metavar="SQL", help="run these statements")
+    source.add_argument("-f", metavar="FILE", help="run the statements in this file")
+    parser.add_argument("--database", metavar="NAME", help="begin in this database")
+    given = parser.parse(words)
+    with _errors_as_one_line(parser):
+        if _settings(parser, given, "tusk sql").get(DEPLOY_MODE) == "cluster":
+            parser.error("Cluster deploy mode is not applicable to Spark SQL shell")
+        script = given.e
+        if given.f is not None:
+            with open(given.f, encoding="utf-8") as file:
+                script = file.read()
+        sys.exit(sql.run(script, given.database))
 
 
 def _kernel(words: list[str]) -> None:

@@ -1,0 +1,203 @@
+"""Runs one statement of Spark SQL. Those for settings, rows and caches are here."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import re
+from collections.abc import Sequence
+from typing import Any
+
+from pyspark.sql.types import StructType
+
+from tusk._tables.analysis.frames import Frame
+from tusk._tables.catalog import partitions
+from tusk._tables.catalog.catalog import CATALOG, View
+from tusk._tables.catalog.definitions import Definitions
+from tusk._tables.catalog.reports import Reports
+from tusk._tables.errors import analysis_error, refusal
+from tusk.storagelevel import StorageLevel
+
+_REFUSED = (
+    *("UPDATE", "DELETE", "MERGE", "ANALYZE", "ADD", "LIST", "DECLARE", "EXECUTE", "CALL", "BEGIN", "COMMENT"),
+    *("REPLACE", "GRANT", "REVOKE", "EXPORT", "IMPORT", "LOCK", "UNLOCK", "START", "COMMIT", "ROLLBACK", "DFS"),
+    *("SET VAR", "SET VARIABLE", "SET ROLE", "REFRESH FUNCTION", "INSERT OVERWRITE DIRECTORY"),
+    "INSERT OVERWRITE LOCAL DIRECTORY",
+)
+_SECRET = re.compile(r"(?i)secret|password|token|access[.]?key")
+
+
+def run_statement(session: Any, text: str, parameters: Any = None) -> Frame:
+    result = _Statements(session, text, parameters).run()
+    return session.local_frame([], StructType()) if result is None else result
+
+
+class _Statements(Definitions, Reports):
+    def run(self) -> Frame | None:
+        if word := self.accept(*_REFUSED):
+            raise refusal(f"The statement {word}")
+        methods: dict[str, Any] = {
+            "CREATE": self.create,
+            "DROP": self.drop,
+            "ALTER": self.alter,
+            "DESCRIBE": self.describe,
+            "DESC": self.describe,
+            "SHOW": self.show,
+            "EXPLAIN": self._explain,
+            "SET TIME ZONE": self._set_time_zone,
+            "SET CATALOG": self._set_catalog,
+            "SET": self._set,
+            "RESET": self._reset,
+            "USE": self._use,
+            "INSERT": self._insert,
+            "LOAD DATA": self._load,
+            "TRUNCATE TABLE": self._truncate,
+            "CACHE": self._cache,
+            "UNCACHE TABLE": self._uncache,
+            "CLEAR CACHE": self._clear_cache,
+            "REFRESH": self._refresh,
+            "MSCK REPAIR TABLE": self._repair,
+            "REPAIR TABLE": self._repair,
+        }
+        if word := self.accept(*methods):
+            return methods[word]()
+        if self.sees("WITH") and any(token.key == "INSERT" for token in self.tokens):
+            tables = self.common_tables()
+            if self.accept("INSERT"):
+                self._insert(tables)
+                return None
+            return self._planned(tables)
+        return self.last_query()
+
+    def _planned(self, tables: Sequence[Any]) -> Frame:
+        query = self.query()
+        self.end()
+        query = dataclasses.replace(query, common_tables=[*tables, *query.common_tables])
+        return self.session.plan_query(query, self.arguments)
+
+    def _explain(self) -> Frame:
+        mode = self.accept("EXTENDED", "FORMATTED", "COST", "CODEGEN").lower() or "simple"
+        if self.peek().key in ("CREATE", "INSERT", "DROP", "ALTER", "SHOW", "DESCRIBE"):
+            raise refusal(f"EXPLAIN {self.peek().key}")
+        return self.session.local_frame([(self.session.explain(self.last_query(), mode),)], "plan string")
+
+    def _rest(self) -> str:
+        return self.text[self.peek().start :].strip().rstrip("; \t\n")
+
+    def _pairs(self, pairs: Any) -> Frame:
+        rows = [(key, "*********(redacted)" if _SECRET.search(key) else value) for key, value in pairs]
+        return self.session.local_frame(rows, "key string not null, value string not null")
+
+    def _set(self) -> Frame:
+        key, equals, value = (part.strip().strip("`") for part in self._rest().partition("="))
+        conf = self.session.conf
+        if key == "-v":
+            raise refusal("SET -v")
+        if " " in key or equals and not key:
+            raise self.unexpected()
+        if not key:
+            return self._pairs(sorted(dict(conf.getAll() if callable(conf.getAll) else conf.getAll).items()))
+        if equals:
+            conf.set(key, value)
+        else:
+            value = conf.get(key, None)
+            value = self.session.settings.get(key) if value is None else value
+        return self._pairs([(key, "<undefined>" if value is None else str(value))])
+
+    def _set_time_zone(self) -> Frame:
+        key = "spark.sql.session.timeZone"
+        if self.sees("INTERVAL"):
+            raise refusal("SET TIME ZONE INTERVAL")
+        zone = None if self.accept("LOCAL") else self.string()
+        self.end()
+        if zone is None:
+            self.session.conf.unset(key)
+        else:
+            self.session.conf.set(key, zone)
+        return self._pairs([(key, self.session.conf.get(key))])
+
+    def _set_catalog(self) -> None:
+        name = self.key()
+        self.end()
+        if name.lower() != CATALOG:
+            raise analysis_error("CATALOG_NOT_FOUND", f"The catalog `{name}` not found.")
+
+    def _reset(self) -> None:
+        conf, key = self.session.conf, self._rest().strip("`")
+        keys = dict(conf.getAll() if callable(conf.getAll) else conf.getAll)
+        for each in [key] if key else [name for name in keys if conf.isModifiable(name)]:
+            conf.unset(each)
+
+    def _use(self) -> None:
+        if self.peek(1).kind in ("word", "quoted"):
+            self.expect("DATABASE", "SCHEMA", "NAMESPACE")
+        parts = self.last_name()
+        if parts != (CATALOG,):
+            self.catalog.current = self.catalog.database(*parts).name
+
+    def _insert(self, tables: Sequence[Any] = ()) -> None:
+        overwrite = self.expect("INTO", "OVERWRITE") == "OVERWRITE"
+        self.accept("TABLE")
+        parts, values = self.dotted_name(), self.partition_values()
+        if word := self.accept("IF NOT EXISTS", "REPLACE"):
+            raise refusal(f"INSERT ... {word}")
+        has_columns = self.sees("(") and not self.sees_query(1) and self.peek(1).key != "("
+        columns, by_name = self.listed(self.identifier) if has_columns else [], bool(self.accept("BY NAME"))
+        frame, table = self._planned(tables), self.catalog.table(parts, "INSERT")
+        if columns:
+            self.catalog.check_distinct([*columns, *values])
+            if len(columns) != len(frame.fields):
+                reason = "TOO_MANY" if len(columns) < len(frame.fields) else "NOT_ENOUGH"
+                text = f"INSERT names {len(columns)} columns, and its rows have {len(frame.fields)}."
+                raise analysis_error(f"INSERT_COLUMN_ARITY_MISMATCH.{reason}_DATA_COLUMNS", text)
+            frame = frame.renamed(self.catalog.column_names(table, columns))
+        self.catalog.insert(table, frame, overwrite, by_name or has_columns, self.catalog.partition(table, values))
+
+    def _load(self) -> None:
+        is_local, _, path = self.accept("LOCAL"), self.expect("INPATH"), self.string()
+        overwrite, _ = bool(self.accept("OVERWRITE")), self.expect("INTO TABLE")
+        parts, values = self.dotted_name(), self.partition_values()
+        self.end()
+        source = self.session.uri(f"file://{os.path.abspath(path)}" if is_local and ":/" not in path else path)
+        partitions.load(self.catalog, self.catalog.table(parts, "LOAD DATA"), source, not is_local, overwrite, values)
+
+    def _truncate(self) -> None:
+        parts, values = self.dotted_name(), self.partition_values()
+        self.end()
+        partitions.truncate(self.catalog, self.catalog.table(parts, "TRUNCATE TABLE"), values)
+
+    def _cache(self) -> None:
+        is_lazy, _, parts = self.accept("LAZY"), self.expect("TABLE"), self.dotted_name()
+        options = {key.lower(): value for key, value in (self.properties() if self.accept("OPTIONS") else {}).items()}
+        name = options.get("storagelevel", "").upper()
+        level = getattr(StorageLevel, name.replace("_SER", ""), None)
+        if name and level is None:
+            raise analysis_error("", f"Invalid StorageLevel: {name}.")
+        if self.accept("AS") or self.sees_query():
+            self.catalog.add_view(parts, View(self.last_query().aliased(parts[-1])), False, False)
+        self.end()
+        frame = self.catalog.frame(parts)
+        self.session.caches.keep(frame, level)
+        if not is_lazy:
+            self.session.caches.fill(frame)
+
+    def _uncache(self) -> None:
+        if_exists, parts = self.accept("IF EXISTS"), self.last_name()
+        if not if_exists or self.catalog.temporary(parts) or self.catalog.find(parts):
+            self.session.caches.drop(self.catalog.frame(parts))
+
+    def _clear_cache(self) -> None:
+        self.end()
+        self.session.caches.clear()
+
+    def _refresh(self) -> None:
+        if self.accept("TABLE"):
+            self.catalog.refresh(self.last_name())
+        else:
+            self.session.caches.refresh(self.session.uri(self.string() if self.peek().kind == "string" else self._rest()))
+
+    def _repair(self) -> None:
+        parts = self.dotted_name()
+        self.accept("ADD PARTITIONS", "DROP PARTITIONS", "SYNC PARTITIONS")
+        self.end()
+        self.session.caches.refresh(self.catalog.location(self.catalog.table(parts, "MSCK REPAIR TABLE")))
