@@ -61,6 +61,8 @@ void AddJobCommands(CommandTable* table) {
               /*generic_options=*/false});
   table->Add({"pyspark", "a Python prompt with a SparkContext", &RunPythonCommand,
               /*generic_options=*/false});
+  table->Add({"sql", "runs SQL statements, as spark-sql does", &RunPythonCommand,
+              /*generic_options=*/false});
   table->Add({"kernel", "installs a Jupyter kernel for PySpark notebooks", &RunPythonCommand,
               /*generic_options=*/false});
   table->Add({"mapred job", "lists, shows and ends jobs", &RunMapredJob});

@@ -1,4 +1,4 @@
-// `tusk submit`, `tusk pyspark` and `tusk kernel`. They are written in Python
+// `tusk submit`, `tusk pyspark`, `tusk sql` and `tusk kernel`. They are written in Python
 // (python/tusk/_commands), so this only finds the interpreter and becomes it.
 #include <unistd.h>
 

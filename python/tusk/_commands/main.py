@@ -36,7 +36,9 @@ def _errors_as_one_line(parser: Parser) -> Iterator[None]:
         sys.exit(130)
 
 
-def _settings(parser: Parser, given: argparse.Namespace, name: str | None = None) -> SparkConf:
+def _settings(
+    parser: Parser, given: argparse.Namespace, name: str | None = None
+) -> SparkConf:
     """Hands the options on, and returns them together with the defaults of files and variables."""
     options = parser.conf(given)
     program.hand_on(options)
@@ -49,22 +51,44 @@ def _settings(parser: Parser, given: argparse.Namespace, name: str | None = None
 
 
 def _submit(words: list[str]) -> None:
-    parser = Parser("submit", "Runs a Python program, in which `import pyspark` finds Tusk.")
+    parser = Parser(
+        "submit", "Runs a Python program, in which `import pyspark` finds Tusk."
+    )
     parser.add_argument("program", metavar="PROGRAM.py")
-    parser.add_argument("arguments", metavar="ARGUMENTS", nargs=argparse.REMAINDER).required = False
+    parser.add_argument(
+        "arguments", metavar="ARGUMENTS", nargs=argparse.REMAINDER
+    ).required = False
     own, rest = parser.split(words)
-    given, arguments = parser.parse_args([*own, *(["--", rest[0]] if rest else [])]), rest[1:]
+    given, arguments = (
+        parser.parse_args([*own, *(["--", rest[0]] if rest else [])]),
+        rest[1:],
+    )
     with _errors_as_one_line(parser):
         if given.program.endswith(".jar"):
             raise needs_spark(f"Java code ({given.program})")
         conf = _settings(parser, given, os.path.basename(given.program))
         if conf.get(DEPLOY_MODE) == "cluster":
             sys.exit(cluster_mode.submit(conf, given.program, arguments))
-        if (other := conf.get(DRIVER_PYTHON)) and not os.path.basename(other).startswith("jupyter"):
+        if (other := conf.get(DRIVER_PYTHON)) and not os.path.basename(
+            other
+        ).startswith("jupyter"):
             # The emptied key keeps that interpreter from doing the same.
-            os.execvp(other, [other, f"{PACKAGE}/__main__.py", "submit", *own, f"-D{DRIVER_PYTHON}=", "--", *rest])
+            os.execvp(
+                other,
+                [
+                    other,
+                    f"{PACKAGE}/__main__.py",
+                    "submit",
+                    *own,
+                    f"-D{DRIVER_PYTHON}=",
+                    "--",
+                    *rest,
+                ],
+            )
         open(given.program).close()
-        program.extend_module_path(conf, os.path.dirname(os.path.realpath(given.program)))
+        program.extend_module_path(
+            conf, os.path.dirname(os.path.realpath(given.program))
+        )
     program.run(given.program, arguments)
 
 
@@ -72,7 +96,9 @@ def _prompt(words: list[str]) -> None:
     from tusk._commands import interactive
 
     parser = Parser("pyspark", "A Python prompt at which `sc` and `spark` are ready.")
-    parser.add_argument("--front-end", help=argparse.SUPPRESS)  # `tusk` has found it in PYSPARK_DRIVER_PYTHON.
+    parser.add_argument(
+        "--front-end", help=argparse.SUPPRESS
+    )  # `tusk` has found it in PYSPARK_DRIVER_PYTHON.
     given = parser.parse(words)
     sys.modules["__main__"] = module = ModuleType("__main__")
     with _errors_as_one_line(parser):
@@ -80,13 +106,19 @@ def _prompt(words: list[str]) -> None:
         if conf.get(DEPLOY_MODE) == "cluster":
             parser.error("Cluster deploy mode is not applicable to Spark shells")
         front_end = conf.get(DRIVER_PYTHON) or given.front_end
-        if front_end or os.environ.get("PYSPARK_DRIVER_PYTHON") and os.environ.get("PYSPARK_DRIVER_PYTHON_OPTS"):
+        if (
+            front_end
+            or os.environ.get("PYSPARK_DRIVER_PYTHON")
+            and os.environ.get("PYSPARK_DRIVER_PYTHON_OPTS")
+        ):
             interactive.become_front_end(front_end or sys.executable)
         sys.path.insert(0, "")
         interactive.begin(vars(module))
         banner = f"Tusk: sc is {module.sc}"
     if sys.stdin.isatty():
-        getattr(sys, "__interactivehook__", lambda: None)()  # It brings history and completion.
+        getattr(
+            sys, "__interactivehook__", lambda: None
+        )()  # It brings history and completion.
     code.interact(banner, local=vars(module), exitmsg="")
 
 
@@ -112,9 +144,16 @@ def _sql(words: list[str]) -> None:
 def _kernel(words: list[str]) -> None:
     from tusk._commands import kernel
 
-    parser = Parser("kernel", "Installs a Jupyter kernel for this user. The options become its notebooks' defaults.")
+    parser = Parser(
+        "kernel",
+        "Installs a Jupyter kernel for this user. The options become its notebooks' defaults.",
+    )
     parser.add_argument("action", choices=["install"])
-    parser.add_argument("--prefix", metavar="DIR", help="install it for all who use this Python environment")
+    parser.add_argument(
+        "--prefix",
+        metavar="DIR",
+        help="install it for all who use this Python environment",
+    )
     given = parser.parse(words)
     with _errors_as_one_line(parser):
         _settings(parser, given)

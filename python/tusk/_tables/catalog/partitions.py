@@ -17,7 +17,10 @@ _NULL = "__HIVE_DEFAULT_PARTITION__"
 
 def _folder_name(key: str, value: str | None) -> str:
     def escaped(text: str) -> str:
-        return "".join(f"%{ord(c):02X}" if c < " " or c in "\"#%'*/:=?\\\x7f{[]^" else c for c in text)
+        return "".join(
+            f"%{ord(c):02X}" if c < " " or c in "\"#%'*/:=?\\\x7f{[]^" else c
+            for c in text
+        )
 
     return f"{escaped(key)}={escaped(value or _NULL)}"
 
@@ -26,16 +29,28 @@ def partition_paths(catalog: Catalog, table: Table, wanted: Values) -> list[str]
     """Returns paths such as year=2020/month=1."""
     if not table.partition_by:
         text = f"The partition command is invalid. Table {quoted(*table.parts)} is not partitioned."
-        raise analysis_error("INVALID_PARTITION_OPERATION.PARTITION_SCHEMA_IS_EMPTY", text)
+        raise analysis_error(
+            "INVALID_PARTITION_OPERATION.PARTITION_SCHEMA_IS_EMPTY", text
+        )
     root, wanted = catalog.location(table), catalog.partition(table, wanted)
     folders = [root]
     for key in table.partition_by:
-        entries = [entry for folder in folders for entry in file_systems.children(folder) if entry.is_folder]
-        named = [(entry.uri, *map(unquote, entry.name.split("=", 1))) for entry in entries if "=" in entry.name]
+        entries = [
+            entry
+            for folder in folders
+            for entry in file_systems.children(folder)
+            if entry.is_folder
+        ]
+        named = [
+            (entry.uri, *map(unquote, entry.name.split("=", 1)))
+            for entry in entries
+            if "=" in entry.name
+        ]
         folders = [
             uri
             for uri, name, value in named
-            if name.lower() == key.lower() and (key not in wanted or value == (wanted[key] or _NULL))
+            if name.lower() == key.lower()
+            and (key not in wanted or value == (wanted[key] or _NULL))
         ]
     return sorted(folder[len(root) + 1 :] for folder in folders)
 
@@ -45,33 +60,59 @@ def truncate(catalog: Catalog, table: Table, wanted: Values) -> None:
         text = f"Operation not allowed: TRUNCATE TABLE on external tables: {quoted(*table.parts)}."
         raise analysis_error("", text)
     root = catalog.location(table)
-    paths = partition_paths(catalog, table, wanted) if wanted or table.partition_by else [""]
+    paths = (
+        partition_paths(catalog, table, wanted)
+        if wanted or table.partition_by
+        else [""]
+    )
     if not paths and wanted and len(wanted) == len(table.partition_by):
-        raise analysis_error("PARTITIONS_NOT_FOUND", f"{quoted(*table.parts)} has no partition {wanted}.")
+        raise analysis_error(
+            "PARTITIONS_NOT_FOUND", f"{quoted(*table.parts)} has no partition {wanted}."
+        )
     for path in paths:
         for entry in file_systems.children(f"{root}/{path}".rstrip("/")):
             file_systems.delete(entry.uri)
     catalog.session.caches.refresh(root)
 
 
-def load(catalog: Catalog, table: Table, source: str, moves: bool, overwrite: bool, values: Values) -> None:
+def load(
+    catalog: Catalog,
+    table: Table,
+    source: str,
+    moves: bool,
+    overwrite: bool,
+    values: Values,
+) -> None:
     """Old files and moved ones are deleted only when all the new ones are in place."""
     from tusk._tables.files.listing import list_files
 
     if not table.is_hive:
-        raise analysis_error("", f"LOAD DATA is not supported for datasource tables: {quoted(*table.parts)}.")
+        raise analysis_error(
+            "",
+            f"LOAD DATA is not supported for datasource tables: {quoted(*table.parts)}.",
+        )
     values, root = catalog.partition(table, values), catalog.location(table)
     if len(values) != len(table.partition_by):
-        raise analysis_error("", f"LOAD DATA needs a PARTITION clause with values for {table.partition_by}.")
-    folder = "/".join([root, *(_folder_name(key, values[key]) for key in table.partition_by)])
+        raise analysis_error(
+            "",
+            f"LOAD DATA needs a PARTITION clause with values for {table.partition_by}.",
+        )
+    folder = "/".join(
+        [root, *(_folder_name(key, values[key]) for key in table.partition_by)]
+    )
     sources = [file.entry for file in list_files([source], {}).files]
     if any(entry.uri.startswith(folder + "/") for entry in sources):
-        raise analysis_error("", f"LOAD DATA cannot load {source}, which is in the table already.")
+        raise analysis_error(
+            "", f"LOAD DATA cannot load {source}, which is in the table already."
+        )
     old, aside = file_systems.children(folder), f"{folder}/.new-{uuid.uuid4().hex}"
     file_systems.make_folders(aside)
     try:
         for at, entry in enumerate(sources):
-            with file_systems.open_file(entry.uri) as reader, file_systems.create(f"{aside}/{at}") as writer:
+            with (
+                file_systems.open_file(entry.uri) as reader,
+                file_systems.create(f"{aside}/{at}") as writer,
+            ):
                 shutil.copyfileobj(reader, writer, 8 << 20)
         for at, entry in enumerate(sources):
             (stem, dot, ending), name, copies = entry.name.partition("."), entry.name, 0
