@@ -1,1 +1,1 @@
-"""The commands `tusk submit`, `tusk pyspark` and `tusk kernel`."""
+"""The commands `tusk submit`, `tusk pyspark`, `tusk sql` and `tusk kernel`."""

@@ -78,7 +78,7 @@ class Reports(ClauseParser):
                 else ""
             )
 
-        count, *columns = table.buckets or (0, [], [])
+        count, columns = (table.buckets[0], table.buckets[1:]) if table.buckets else (0, [[""]] * 2)
         buckets, order = (
             count and f"[{', '.join(f'`{name}`' for name in names)}]"
             for names in columns
