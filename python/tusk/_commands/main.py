@@ -1,4 +1,4 @@
-"""Reads the command line and runs one of the three commands."""
+"""Reads the command line and runs one of the commands."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ DRIVER_PYTHON = "spark.pyspark.driver.python"
 
 
 def main(words: list[str]) -> None:
-    commands = {"submit": _submit, "pyspark": _prompt, "kernel": _kernel}
+    commands = {"submit": _submit, "pyspark": _prompt, "sql": _sql, "kernel": _kernel}
     if not words or words[0] not in commands:
         sys.exit(f"usage: python -m tusk {'|'.join(commands)} [OPTION]...")
     commands[words[0]](words[1:])
@@ -36,7 +36,9 @@ def _errors_as_one_line(parser: Parser) -> Iterator[None]:
         sys.exit(130)
 
 
-def _settings(parser: Parser, given: argparse.Namespace, name: str | None = None) -> SparkConf:
+def _settings(
+    parser: Parser, given: argparse.Namespace, name: str | None = None
+) -> SparkConf:
     """Hands the options on, and returns them together with the defaults of files and variables."""
     options = parser.conf(given)
     program.hand_on(options)
@@ -49,22 +51,44 @@ def _settings(parser: Parser, given: argparse.Namespace, name: str | None = None
 
 
 def _submit(words: list[str]) -> None:
-    parser = Parser("submit", "Runs a Python program, in which `import pyspark` finds Tusk.")
+    parser = Parser(
+        "submit", "Runs a Python program, in which `import pyspark` finds Tusk."
+    )
     parser.add_argument("program", metavar="PROGRAM.py")
-    parser.add_argument("arguments", metavar="ARGUMENTS", nargs=argparse.REMAINDER).required = False
+    parser.add_argument(
+        "arguments", metavar="ARGUMENTS", nargs=argparse.REMAINDER
+    ).required = False
     own, rest = parser.split(words)
-    given, arguments = parser.parse_args([*own, *(["--", rest[0]] if rest else [])]), rest[1:]
+    given, arguments = (
+        parser.parse_args([*own, *(["--", rest[0]] if rest else [])]),
+        rest[1:],
+    )
     with _errors_as_one_line(parser):
         if given.program.endswith(".jar"):
             raise needs_spark(f"Java code ({given.program})")
         conf = _settings(parser, given, os.path.basename(given.program))
         if conf.get(DEPLOY_MODE) == "cluster":
             sys.exit(cluster_mode.submit(conf, given.program, arguments))
-        if (other := conf.get(DRIVER_PYTHON)) and not os.path.basename(other).startswith("jupyter"):
+        if (other := conf.get(DRIVER_PYTHON)) and not os.path.basename(
+            other
+        ).startswith("jupyter"):
             # The emptied key keeps that interpreter from doing the same.
-            os.execvp(other, [other, f"{PACKAGE}/__main__.py", "submit", *own, f"-D{DRIVER_PYTHON}=", "--", *rest])
+            os.execvp(
+                other,
+                [
+                    other,
+                    f"{PACKAGE}/__main__.py",
+                    "submit",
+                    *own,
+                    f"-D{DRIVER_PYTHON}=",
+                    "--",
+                    *rest,
+                ],
+            )
         open(given.program).close()
-        program.extend_module_path(conf, os.path.dirname(os.path.realpath(given.program)))
+        program.extend_module_path(
+            conf, os.path.dirname(os.path.realpath(given.program))
+        )
     program.run(given.program, arguments)
 
 
@@ -72,7 +96,9 @@ def _prompt(words: list[str]) -> None:
     from tusk._commands import interactive
 
     parser = Parser("pyspark", "A Python prompt at which `sc` and `spark` are ready.")
-    parser.add_argument("--front-end", help=argparse.SUPPRESS)  # `tusk` has found it in PYSPARK_DRIVER_PYTHON.
+    parser.add_argument(
+        "--front-end", help=argparse.SUPPRESS
+    )  # `tusk` has found it in PYSPARK_DRIVER_PYTHON.
     given = parser.parse(words)
     sys.modules["__main__"] = module = ModuleType("__main__")
     with _errors_as_one_line(parser):
@@ -80,22 +106,54 @@ def _prompt(words: list[str]) -> None:
         if conf.get(DEPLOY_MODE) == "cluster":
             parser.error("Cluster deploy mode is not applicable to Spark shells")
         front_end = conf.get(DRIVER_PYTHON) or given.front_end
-        if front_end or os.environ.get("PYSPARK_DRIVER_PYTHON") and os.environ.get("PYSPARK_DRIVER_PYTHON_OPTS"):
+        if (
+            front_end
+            or os.environ.get("PYSPARK_DRIVER_PYTHON")
+            and os.environ.get("PYSPARK_DRIVER_PYTHON_OPTS")
+        ):
             interactive.become_front_end(front_end or sys.executable)
         sys.path.insert(0, "")
         interactive.begin(vars(module))
         banner = f"Tusk: sc is {module.sc}"
     if sys.stdin.isatty():
-        getattr(sys, "__interactivehook__", lambda: None)()  # It brings history and completion.
+        getattr(
+            sys, "__interactivehook__", lambda: None
+        )()  # It brings history and completion.
     code.interact(banner, local=vars(module), exitmsg="")
+
+
+def _sql(words: list[str]) -> None:
+    from tusk._commands import sql
+
+    parser = Parser("sql", "Runs SQL statements. Without -e or -f it is a prompt.")
+    source = parser.add_mutually_exclusive_group()
+    source.add_argument("-e", metavar="SQL", help="run these statements")
+    source.add_argument("-f", metavar="FILE", help="run the statements in this file")
+    parser.add_argument("--database", metavar="NAME", help="begin in this database")
+    given = parser.parse(words)
+    with _errors_as_one_line(parser):
+        if _settings(parser, given, "tusk sql").get(DEPLOY_MODE) == "cluster":
+            parser.error("Cluster deploy mode is not applicable to Spark SQL shell")
+        script = given.e
+        if given.f is not None:
+            with open(given.f, encoding="utf-8") as file:
+                script = file.read()
+        sys.exit(sql.run(script, given.database))
 
 
 def _kernel(words: list[str]) -> None:
     from tusk._commands import kernel
 
-    parser = Parser("kernel", "Installs a Jupyter kernel for this user. The options become its notebooks' defaults.")
+    parser = Parser(
+        "kernel",
+        "Installs a Jupyter kernel for this user. The options become its notebooks' defaults.",
+    )
     parser.add_argument("action", choices=["install"])
-    parser.add_argument("--prefix", metavar="DIR", help="install it for all who use this Python environment")
+    parser.add_argument(
+        "--prefix",
+        metavar="DIR",
+        help="install it for all who use this Python environment",
+    )
     given = parser.parse(words)
     with _errors_as_one_line(parser):
         _settings(parser, given)
