@@ -145,7 +145,8 @@ class Aliases:
             return None
         if name not in OUR_MODULES and not name.startswith(_NOT_OF_CLIENT) and not _client().problem():
             if path := _client().path_of(name):
-                _client().merge_basics()
+                if name.startswith("pyspark.sql."):
+                    _client().merge_basics()
                 return spec_from_file_location(name, path, loader=_ClientLoader(name, path))
         if parent.replace(".core.", ".") in _SPARKS_NAMES and not _is_listed_module(name):
             return None
@@ -161,3 +162,5 @@ class Aliases:
             ours = vars(importlib.import_module(OUR_MODULES.get(name, "tusk.errors")))
             names.update(item for item in ours.items() if item[0][0] != "_" or item[0] == "__version__")
         names["__getattr__"] = partial(missing_name, name)
+        if name == "pyspark.errors" and not _client().problem():  # Queries raise the client's classes.
+            _client().merge(name)

@@ -1,7 +1,15 @@
 """The exceptions that a program may want to catch."""
 
 
-class PySparkException(Exception):
+class _Replaceable(Exception):
+    """Python lets a class change its base only if that is no built-in one."""
+
+
+class _AttributeError(AttributeError):
+    pass
+
+
+class PySparkException(_Replaceable):
     """The base of all exceptions here. Once tables are used, each is also the DataFrame client's class of its name."""
 
     __init__, __str__ = Exception.__init__, Exception.__str__
@@ -24,11 +32,11 @@ class PySparkKeyError(PySparkException, KeyError):
     pass
 
 
-class PySparkAttributeError(PySparkException, AttributeError):
+class PySparkAttributeError(PySparkException, _AttributeError):
     pass
 
 
-class PySparkNotImplementedError(PySparkException, NotImplementedError, AttributeError):
+class PySparkNotImplementedError(PySparkException, NotImplementedError, _AttributeError):
     """PySpark has this and Tusk has not. It is an AttributeError too, so that hasattr says no."""
 
 

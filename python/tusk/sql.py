@@ -70,6 +70,9 @@ class RuntimeConfig(SparkConf):
     def set(self, key: str, value: Any) -> SparkConf:
         return super().set(key, _as_text(value))
 
+    def __repr__(self) -> str:
+        return ""  # `set` returns this object, where PySpark's returns None, and a prompt shall show nothing for it.
+
     def unset(self, key: str) -> None:
         self._values.pop(key, None)
 

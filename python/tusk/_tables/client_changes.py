@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+import operator
 import threading
 import warnings
 from collections.abc import Callable
@@ -85,13 +86,15 @@ def _col(self: Any, name: str, is_metadata_column: bool = False) -> Column:
     return column
 
 
-@_replaces(DataFrame)
-def __getattr__(self: Any, name: str) -> Column:
+def _column_by_attribute(self: Any, name: str) -> Column:
     if name.startswith("_j"):
         raise refusal(f"The JVM behind a DataFrame (df.{name})")
     if name in ("_plan", "_session") or hasattr(self._plan, "frame") and name not in self._plan.frame.names:
         raise PySparkAttributeError(errorClass="ATTRIBUTE_NOT_SUPPORTED", messageParameters={"attr_name": name})
     return self._col(name if "." not in name else f"`{name}`")
+
+
+DataFrame.__getattr__ = _column_by_attribute
 
 
 @_replaces(DataFrame, property)
@@ -159,7 +162,7 @@ def rdd(self: Any) -> RDD:
 
 DataFrame.foreach = lambda self, f: self.rdd.foreach(f)
 DataFrame.foreachPartition = lambda self, f: self.rdd.foreachPartition(f)
-DataFrame.toJSON = lambda self, use_unicode=True: self.select(F.to_json(F.struct("*"))).rdd.map(lambda row: row[0])
+DataFrame.toJSON = lambda self, use_unicode=True: self.select(F.to_json(F.struct("*"))).rdd.map(operator.itemgetter(0))
 
 
 def _refused(what: str) -> Callable[..., NoReturn]:
@@ -176,7 +179,7 @@ def _reads_lines_too(read: Callable) -> Callable:
     @functools.wraps(read)
     def read_from(self: Any, path: Any, *args: Any, **kwargs: Any) -> DataFrame:
         if isinstance(path, (RDD, DataFrame)):
-            lines = path if isinstance(path, RDD) else path.rdd.map(lambda row: row[0])
+            lines = path if isinstance(path, RDD) else path.rdd.map(operator.itemgetter(0))
             lines.saveAsTextFile(path := self._client.tables.scratch.new_folder(self._client.tables))
         return read(self, path, *args, **kwargs)
 

@@ -84,7 +84,7 @@ def merge(name: str) -> None:
     if name in _merged:
         return
     _merged.add(name)
-    module = importlib.import_module(name)
+    module = sys.modules.get(name) or importlib.import_module(name)
     names = vars(module)
     hook = names.pop("__getattr__", None)
     from tusk._aliases import OUR_MODULES
@@ -92,7 +92,8 @@ def merge(name: str) -> None:
     ours = vars(importlib.import_module(OUR_MODULES[name]))
     names.pop("__all__", None)
     names["__file__"] = path = path_of(name)
-    exec(SourceFileLoader(name, path).get_code(name), names)  # type: ignore[arg-type]
+    names["__spec__"].loader = loader = SourceFileLoader(name, path)  # The client finds its JSON files by it.
+    exec(loader.get_code(name), names)  # type: ignore[arg-type]
     _clients_classes.update((key, names.get(key)) for key in SHARED[name])
     names.update((key, ours[key]) for key in SHARED[name])
     names.setdefault("__getattr__", hook)
@@ -108,16 +109,25 @@ def _adopt_exceptions(module: ModuleType) -> None:
 
     for name, kind in vars(errors).items():
         if isinstance(kind, type) and name != "SparkException" and hasattr(module, name):
-            kind.__bases__ = (*(base for base in kind.__bases__ if base.__module__ != "builtins"), getattr(module, name), *[AttributeError] * (name == "PySparkNotImplementedError"))
+            ours = [base for base in kind.__bases__ if base in (errors.PySparkException, errors._AttributeError)]
+            kind.__bases__ = (*ours, getattr(module, name))
 
 
-@functools.cache
 def merge_basics() -> None:
+    if "basics" in _merged:
+        return
+    _merged.add("basics")
     # Where __main__ has no file, as in workers, the client believes that it runs its doctests.
     vars(sys.modules["__main__"]).setdefault("__file__", "")
-    for name in ("errors", "util", "serializers", "sql.types"):
-        if f"pyspark.{name}" not in _merged:
-            merge(f"pyspark.{name}")
+    for name in ("errors", "serializers", "util", "sql.types"):
+        merge(f"pyspark.{name}")
+
+
+def merge_for_sail() -> None:
+    """Sail's threads import the client's worker at the same time, and must find all of it."""
+    merge_basics()
+    merge("pyspark.accumulators")
+    merge("pyspark.taskcontext")
 
 
 def import_connect() -> None:

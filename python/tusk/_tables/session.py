@@ -22,6 +22,7 @@ from tusk._tables.catalog.catalog import Catalog
 from tusk._tables.errors import analysis_error, quoted, refusal
 from tusk._tables.executor import Executor
 from tusk._tables.files import writes
+from tusk._tables.files.partition_names import folder_name
 from tusk._tables.files.scans import Files
 from tusk._tables.files.scratch import Scratch
 from tusk._tables.functions.signatures import Signatures
@@ -83,15 +84,13 @@ class Session:
         return Frame.of(Files(self, format, uris, {key.lower(): value for key, value in options.items()}, schema, live))
 
     def write(self, frame: Frame, format: str, uri: str, options: Mapping[str, str], mode: str, partition_by: Sequence[str] = (), only: Mapping[str, str | None] | None = None, buckets: tuple[int, list[str], list[str]] | None = None) -> None:
-        from tusk._tables.files.writing import partition_folder
-
         if buckets:
             count, *names = buckets
             keys, order = ([self.resolver.within(frame).sql(quoted(name)) for name in each] for each in names)
             frame = P.repartition(self.resolver, frame, count, keys)
             frame = P.sort(self.resolver, frame, [*map(SortKey, order)], whole=False) if order else frame
-        folder = partition_folder(list(only), list(only.values())) if only else ""
-        writes.write(self, frame, format, uri, options, mode, partition_by, folder.strip("/"))
+        folder = "/".join(folder_name(*pair) for pair in (only or {}).items())
+        writes.write(self, frame, format, uri, options, mode, partition_by, folder)
 
     def conformed(self, frame: Frame, schema: T.StructType, by_name: bool, constants: Mapping[str, str | None] | None = None, drops_others: bool = False) -> Frame:
         """Gives the frame a table's columns, by the casts that Spark allows when it stores a value."""

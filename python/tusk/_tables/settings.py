@@ -25,6 +25,7 @@ DEFAULTS = {
         "execution.pythonUDF.arrow.enabled": "false",
         "files.maxPartitionBytes": "134217728b",
         "files.maxRecordsPerFile": "0",
+        "mapKeyDedupPolicy": "EXCEPTION",
         "pivotMaxValues": "10000",
         "pyspark.plotting.max_rows": "1000",
         "repl.eagerEval.enabled": "false",

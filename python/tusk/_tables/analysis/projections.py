@@ -8,7 +8,7 @@ from typing import NamedTuple
 from pyspark.sql import types as T
 
 from tusk._tables.analysis.frames import Field, Frame
-from tusk._tables.analysis.resolver import Resolver
+from tusk._tables.analysis.resolver import LATERAL_ALIAS, Resolver
 from tusk._tables.analysis.subqueries import simplified
 from tusk._tables.errors import analysis_error, refusal
 from tusk._tables.plan import data_types as D
@@ -44,7 +44,7 @@ def items_of(resolver: Resolver, items: Sequence[Syntax]) -> list[Item]:
     for item in resolver.expanded(items):
         found.append(item_of(resolver, item))
         if found[-1].names:
-            aliases.append(Field(found[-1].names[0], found[-1].expr))
+            aliases.append(Field(found[-1].names[0], found[-1].expr, label=LATERAL_ALIAS))
     return found
 
 
@@ -273,7 +273,10 @@ class Groups:
         return self._keys[at]
 
     def frame(self) -> Frame:
-        values = [(column, expr.with_args([self._columns.plain(arg) for arg in expr.args])) for expr, column in self._aggregates.items()]
+        # Sail cannot tell two functions apart whose arguments differ only in a cast, so each argument is a column.
+        args = list({arg: None for expr in self._aggregates for arg in expr.args if not arg.is_constant or arg.kind == "cast"})
+        columns = dict(zip(args, self._columns.of(args)))
+        values = [(column, expr.with_args([columns.get(arg, arg) for arg in expr.args])) for expr, column in self._aggregates.items()]
         keys, node = list(dict.fromkeys([*self._keys, *self._extra_keys])), self._columns.node
         if not keys or not all(isinstance(key.type, _HASHED) for key in keys):
             return Frame(nodes.Aggregate(node, keys, values), [], [self._input])

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import copy
-import inspect
 import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
@@ -26,6 +25,7 @@ from tusk._tables.syntax.tree import Function, Name, Syntax
 
 _WITHOUT_PARENTHESES = {"current_date", "current_timestamp", "current_user", "user", "session_user", "grouping__id"}
 _AGGREGATE_UDFS = {value for name, value in vars(PythonEvalType).items() if "GROUPED_AGG" in name}
+LATERAL_ALIAS = "lateralAliasReference"
 AGGREGATES = {"count", "sum", "avg", "mean", "min", "max", "first", "last", "stddev", "variance", "median"}
 _SELF_LABELLED = {"typed-literal", "array-literal", "window"}
 
@@ -50,7 +50,7 @@ class Resolver:
         return self.but(scope=Scope(self.session, frame, *levels, outer=self.scope.outer))
 
     def with_arguments(self, args: Sequence[Expr]) -> Resolver:
-        return self.but(parameters={str(at): tree.resolved(arg) for at, arg in enumerate(args)}, _in_template=True)
+        return self.but(parameters={f"p{at}": tree.resolved(arg) for at, arg in enumerate(args)}, _in_template=True)
 
     def resolve(self, item: Syntax) -> Expr:
         return getattr(self, f"_{item.kind}")(item)
@@ -220,7 +220,7 @@ class Resolver:
         try:
             found = FUNCTIONS[name](use) if name in FUNCTIONS else self.session.signatures.passed_on(use)
         except (IndexError, ValueError) as why:
-            if type(why) not in (IndexError, ValueError) or inspect.trace()[-1].frame.f_globals["__name__"].count(".functions.") == 0:
+            if not re.search("^$|list index|values to unpack", str(why)):
                 raise
             raise analysis_error("WRONG_NUM_ARGS", f"{quoted(name)} does not take {len(args)} arguments.") from None
         if self._in_template or name in _SELF_LABELLED or name == "from_json" and found.label:
@@ -239,7 +239,7 @@ class Resolver:
         ranks = "ranking" in function.kinds and not function.label.startswith("nth_value")
         if ranks and not order:
             raise analysis_error("", f"Window function {function.label} requires window to be ordered, please add ORDER BY clause.")
-        rows, *ends = spec.frame or (ranks or not order, None, 0 if order else None)
+        rows, *ends = spec.frame or (ranks and "cume_dist" not in function.label or not order, None, 0 if order else None)
         ends = [self.resolve(end) if isinstance(end, Syntax) else end for end in ends]
         if offset := re.match(r"(lag|lead)\(", function.label):
             ends = [literal(next(function.parts("ranking")).args[1].value * (-1 if offset[1] == "lag" else 1))] * 2
@@ -268,6 +268,8 @@ class Resolver:
 
 
 def _named(field: Field, name: str) -> Expr:
+    if field.label == LATERAL_ALIAS:
+        return field.column.but(label=f"{LATERAL_ALIAS}({name})", given_name=name, field=None)
     return field.column.but(label=name, given_name=name, field=field)
 
 
@@ -293,7 +295,7 @@ def only_where(expr: Expr, condition: Expr) -> Expr:
 
 def _window_label(keys: Sequence[Expr], order: Sequence[SortKey], rows: bool, ends: Sequence[Any]) -> str:
     def end_label(end: Any, unbounded: str) -> str:
-        return f"{end.label} FOLLOWING" if isinstance(end, Expr) else "CURRENT ROW" if end == 0 else f"UNBOUNDED {unbounded}"
+        return re.sub(r"^\(- (.*)\) FOLLOWING", r"\1 PRECEDING", f"{end.label} FOLLOWING") if isinstance(end, Expr) else "CURRENT ROW" if end == 0 else f"UNBOUNDED {unbounded}"
 
     sorts = [f"{key.expr.label} {'ASC' if key.ascending else 'DESC'} NULLS {'FIRST' if key.nulls_first else 'LAST'}" for key in order]
     parts = [f"PARTITION BY {', '.join(key.label for key in keys)}"] * bool(keys) + [f"ORDER BY {', '.join(sorts)}"] * bool(sorts)

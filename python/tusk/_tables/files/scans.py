@@ -90,6 +90,7 @@ class Files(Source):
         self._session, self.uris, self._live, self._options = session, list(uris), live, dict(options)
         if "basepath" in options:
             self._options["basepath"] = session.uri(options["basepath"])
+        self._options.setdefault("timezone", session.settings["spark.sql.session.timeZone"])
         declared = [name for name in self._options.pop("partitioncolumns", "").split("\0") if name]
         self.format: Format = format_of(format, self._options, dict(session.settings))
         self._given = given = None if schema is None else D.stored(schema, keep_udts=True)

@@ -163,6 +163,8 @@ def cast(c: Call, expr: Expr, kind: T.DataType, or_null: bool = False) -> Expr:
     kind = D.STRING if isinstance(kind, (T.CharType, T.VarcharType)) else kind
     if D.same(expr.type, kind):
         return expr if expr.type == kind else expr.but(type=kind)
+    if expr.type == D.NULL and expr.kind not in ("literal", "column"):  # It may be raise_error.
+        return sail_cast(expr, kind)
     if expr.type == D.NULL or expr.kind == "literal" and expr.value is None:
         return literal(None, kind, expr.label)
     if expr.kind == "literal" and isinstance(expr.type, T.IntegralType) and kind in (D.LONG, D.DOUBLE):

@@ -9,7 +9,7 @@ from pyspark.sql import types as T
 from tusk._tables.errors import refusal
 from tusk._tables.functions.registry import Call, define
 from tusk._tables.plan import data_types as D
-from tusk._tables.plan.expressions import Expr, Generator, call, case, field_of, literal, test
+from tusk._tables.plan.expressions import Expr, Generator, call, case, field_of, literal, sail_cast, test
 
 
 def struct_of(names: Sequence[str], values: Sequence[Expr]) -> Expr:
@@ -94,7 +94,7 @@ def _over_elements(c: Call) -> Expr:
     array, function = c.args[0], c.args[1](_element(c), D.INT)
     c.args[1] = function
     kind = {"transform": T.ArrayType(function.type, function.args[0].nullable), "filter": array.type}.get(c.name, D.BOOLEAN)
-    return call(c.name, kind, array, function, nullable=array.nullable or kind == D.BOOLEAN)
+    return call(c.name, kind, sail_cast(array, array.type), function, nullable=array.nullable or kind == D.BOOLEAN)
 
 
 @define("aggregate reduce")
@@ -120,7 +120,7 @@ def _applied(function: Expr, *values: Expr) -> Expr:
 def _over(c: Call, name: str, array: Expr, body: object) -> Expr:
     """Sail has fewer functions of lambdas than Spark, so the others are made of transform and filter."""
     function = c.resolver.lambda_of(body, array.type.elementType, D.INT)
-    return call(name, T.ArrayType(function.type) if name == "transform" else array.type, array, function)
+    return call(name, T.ArrayType(function.type) if name == "transform" else array.type, sail_cast(array, array.type), function)
 
 
 @define("zip_with")

@@ -41,8 +41,8 @@ _DEFAULTS = {
     "aes_encrypt": (2, "GCM", "DEFAULT", "", ""),
 }
 DEFAULTS = {name: defaults for names, defaults in _DEFAULTS.items() for name in names.split()}
-_CAPITALS = set("acos acosh asin asinh atan atan2 atanh cbrt cos cosh cot csc degrees e exp expm1 hypot log log10 log1p log2 pi radians sec signum sin sinh sqrt tan tanh power".split())
-_RENAMED = {"array_agg": "collect_list", "current_database": "current_schema", "curdate": "current_date"}
+_CAPITALS = set("acos acosh asin asinh atan atan2 atanh cbrt cos cosh cot csc degrees e exp expm1 hypot log log10 log1p log2 pi radians sec signum sin sinh sqrt tan tanh power rank dense_rank percent_rank".split())
+_RENAMED = {"array_agg": "collect_list", "current_database": "current_schema", "dateadd": "date_add", "curdate": "current_date"}
 _INFIX = {"+", "-", "*", "/", "%", "div", "&", "|", "^", "=", "<=>", "<", "<=", ">", ">=", "and", "or"}
 _HIDDEN_AFTER = {"first": 1, "last": 1, "first_value": 1, "last_value": 1, "any_value": 1, "nth_value": 2, "mode": 1}
 _HIDDEN_AFTER.update(approx_count_distinct=1, from_json=1, to_json=1, from_csv=1, to_csv=1, schema_of_json=1, schema_of_csv=1)
@@ -75,7 +75,10 @@ def call_label(name: str, args: Sequence[Expr], distinct: bool) -> str:
         return forms[name].format(*texts)
     required, *defaults = DEFAULTS.get(name, (len(texts),))
     texts = [*texts, *defaults[max(len(texts) - required, 0) :]][: _HIDDEN_AFTER.get(name)]  # type: ignore[operator]
-    if name in ("floor", "ceil", "ceiling") and len(args) == 1:
-        name = name[:5].upper() if name == "floor" else "CEIL"
+    if name in ("floor", "ceil") and len(args) == 1:
+        name = name.upper()
+    if name == "assert_true" and len(args) == 1:
+        texts.append(f"'{texts[0]}' is not true!")
     name = name.upper() if name in _CAPITALS or name in ("rlike", "regexp", "regexp_like") else _RENAMED.get(name, name)
-    return f"{'ln' if name == 'LOG' and len(args) == 1 else name}({'DISTINCT ' * distinct}{', '.join(texts)})"
+    texts = ["E()", *texts] if name == "LOG" and len(args) == 1 else texts
+    return f"{name}({'DISTINCT ' * distinct}{', '.join(texts)})"

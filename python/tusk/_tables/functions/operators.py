@@ -96,6 +96,8 @@ def _arithmetic(c: Call) -> Expr:
         left, right = (c.cast(arg, kind if isinstance(kind, T.NumericType) else D.DOUBLE) for arg in c.args)
     if not c.ansi and c.name not in "+-*":
         right = c.sql("nullif($0, 0)", right) if right.kind != "literal" or right.value == 0 else right
+    elif c.name not in "+-*" and left.nullable and right.kind != "literal":  # Null divided by zero is null.
+        right = c.sql("CASE WHEN $0 IS NOT NULL THEN $1 END", left, right)
     if c.name == "pmod":
         return c.sql("if($0 % $1 < 0, ($0 % $1 + $1) % $1, $0 % $1)", left, right)
     kind = D.wider(left.type, right.type, c.ansi)

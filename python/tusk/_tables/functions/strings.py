@@ -15,7 +15,7 @@ from tusk._tables.plan import data_types as D
 from tusk._tables.plan.expressions import Expr, call, literal
 from tusk._tables.syntax.type_names import parse_type
 
-templates({"left": "substring($0, 1, $1)", "ilike": "lower($0) LIKE lower($1)"})
+templates({"left": "substring($0, 1, $1)"})
 
 # Java's classes hold only ASCII characters, where those of Sail's library hold all of Unicode's.
 _CLASSES = {"d": "0-9", "w": "a-zA-Z0-9_", "s": r" \t\n\x0B\f\r"}
@@ -154,6 +154,8 @@ def _get_json_object(c: Call) -> Expr:
 def _parsed(c: Call) -> Expr:
     text = c.constant(1)
     kind = D.stored(T._parse_datatype_json_string(text) if text.lstrip().startswith("{") else parse_type(text))
+    if c.name == "from_json" and len(c.args) > 2 and any(key.startswith("allow") for key, _ in c.constant(2)):
+        raise refusal("from_json with an option that allows more than JSON")
     found = c.sail(c.name, c.cast(c.args[0], D.STRING), literal(kind.json() if c.name == "from_json" else text), *c.args[2:])
     return found.but(nullable=True, label="entries" if isinstance(kind, T.MapType) else "")
 

@@ -9,6 +9,8 @@ import pyarrow as pa
 from pyspark.sql import types as T
 from pyspark.sql.pandas.types import to_arrow_type
 
+from tusk._tables.errors import refusal
+
 NULL, BOOLEAN, STRING, BINARY = T.NullType(), T.BooleanType(), T.StringType(), T.BinaryType()
 BYTE, SHORT, INT, LONG = T.ByteType(), T.ShortType(), T.IntegerType(), T.LongType()
 FLOAT, DOUBLE = T.FloatType(), T.DoubleType()
@@ -64,6 +66,8 @@ def contains(kind: T.DataType, wanted: type | tuple[type, ...]) -> bool:
 
 
 def arrow_type(kind: T.DataType) -> pa.DataType:
+    if contains(kind, (T.CalendarIntervalType, T.YearMonthIntervalType)):
+        raise refusal("An interval of months in a result")
     return to_arrow_type(stored(kind), timezone="UTC")
 
 

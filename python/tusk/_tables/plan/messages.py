@@ -46,7 +46,9 @@ def write_type(kind: T.DataType, out: Any) -> None:
 def write_table(table: pa.Table, out: Any) -> None:
     sink = pa.BufferOutputStream()
     with pa.ipc.new_stream(sink, table.schema) as writer:
-        writer.write_table(table.combine_chunks())
+        empty = pa.RecordBatch.from_pylist([], table.schema)  # Sail needs a batch, even without rows.
+        for batch in table.combine_chunks().to_batches(8192) or [empty]:
+            writer.write_batch(batch)
     out.local_relation.data = sink.getvalue().to_pybytes()
 
 

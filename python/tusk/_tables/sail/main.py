@@ -71,6 +71,9 @@ def _prepare() -> str:
     import pyspark
 
     pyspark.__version__ = CLIENT_VERSION
+    from tusk._tables.client_modules import merge_for_sail
+
+    merge_for_sail()
     return ""
 
 

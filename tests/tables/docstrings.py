@@ -1,0 +1,66 @@
+"""Runs the examples in the docstrings of the client's pyspark.sql. Usage: docstrings.py REPORT [PATTERN]
+
+A docstring passes, is refused, or differs. It fails if one differs that docstrings_known.txt does not explain.
+"""
+
+import doctest
+import importlib
+import os
+import re
+import sys
+import tempfile
+import warnings
+
+import pyspark.sql
+from pyspark.sql import Row, SparkSession
+
+MODULES = (
+    "functions.builtin dataframe column group window readwriter catalog udf udtf tvf observation table_arg "
+    "pandas.group_ops pandas.functions functions.partitioning"
+)
+
+
+class Runner(doctest.DocTestRunner):
+    """Notes the first example that does not pass."""
+
+    first = None
+
+    def report_failure(self, out, test, example, got):
+        refused = "stock Spark" in got
+        unordered = sorted(got.split("\n")) == sorted(example.want.split("\n"))
+        verdict = "refused" if refused else "order" if unordered else "differs"
+        self.first = self.first or (verdict, example.source, example.want, got)
+
+    def report_unexpected_exception(self, out, test, example, exc_info):
+        text = f"{exc_info[0].__name__}: {exc_info[1]}"
+        self.first = self.first or ("refused" if "stock Spark" in text else "raises", example.source, "", text)
+
+
+def main(report, pattern=""):
+    warnings.simplefilter("ignore")
+    with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "docstrings_known.txt")) as file:
+        known = {line.split()[0] for line in file if line.strip() and not line.startswith("#")}
+    counts, unexplained = {}, []
+    with open(report, "w") as out, tempfile.TemporaryDirectory() as folder:
+        os.chdir(folder)
+        spark = SparkSession.builder.getOrCreate()
+        for name in MODULES.split():
+            module = importlib.import_module(f"pyspark.sql.{name}")
+            names = {**vars(module), "spark": spark, "sc": spark.sparkContext, "Row": Row, "pyspark": pyspark}
+            for test in doctest.DocTestFinder().find(module, globs=names):
+                if not test.examples or not re.search(pattern, test.name):
+                    continue
+                runner = Runner(optionflags=doctest.ELLIPSIS | doctest.NORMALIZE_WHITESPACE | doctest.IGNORE_EXCEPTION_DETAIL)
+                runner.run(test)
+                for key in ("spark.sql.session.timeZone", "spark.sql.ansi.enabled"):
+                    spark.conf.unset(key)
+                verdict, short = runner.first[0] if runner.first else "passes", test.name.removeprefix("pyspark.sql.")
+                counts[verdict] = counts.get(verdict, 0) + 1
+                unexplained += [short] * (verdict in ("differs", "raises") and short not in known)
+                if runner.first:
+                    print(f"## {verdict} {short}", *runner.first[1:], sep="\n", file=out, flush=True)
+    print(counts, "unexplained:", *unexplained)
+    return bool(unexplained)
+
+
+sys.exit(main(*sys.argv[1:]))
