@@ -7,9 +7,8 @@ import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
-from session import ON_CLUSTER, WithContext, alive, eventually
-
 import tusk_cloudpickle
+from session import ON_CLUSTER, WithContext, alive, eventually
 from tusk import BarrierTaskContext
 
 # It takes the worker's place, and does what the link "order" says: to hold that many percent of its memory.

@@ -50,7 +50,9 @@ def main(report, pattern=""):
             for test in doctest.DocTestFinder().find(module, globs=names):
                 if not test.examples or not re.search(pattern, test.name):
                     continue
-                runner = Runner(optionflags=doctest.ELLIPSIS | doctest.NORMALIZE_WHITESPACE | doctest.IGNORE_EXCEPTION_DETAIL)
+                runner = Runner(
+                    optionflags=doctest.ELLIPSIS | doctest.NORMALIZE_WHITESPACE | doctest.IGNORE_EXCEPTION_DETAIL
+                )
                 runner.run(test)
                 for key in ("spark.sql.session.timeZone", "spark.sql.ansi.enabled"):
                     spark.conf.unset(key)

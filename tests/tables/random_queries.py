@@ -165,7 +165,9 @@ class Query:
         return name, f"F.col('{name}')"
 
     def form(self, forms, depth, same=None):
-        sql, _, python = self.draw.choice([each.strip() for each in re.split("[;\n]", forms) if each.strip()]).partition(" => ")
+        sql, _, python = self.draw.choice(
+            [each.strip() for each in re.split("[;\n]", forms) if each.strip()]
+        ).partition(" => ")
         kinds = {"any": self.draw.choice(list(COLUMNS)), "same": same}
         parts = []
 
@@ -352,7 +354,11 @@ def compare(*paths):
         found = verdict(sparks[seed], tusks[seed])
         counts[found] += 1
         if found != "same":
-            print("{} {}: {}\n  Spark: {}\n  Tusk:  {}".format(found, seed, query(int(seed)), *difference(sparks[seed], tusks[seed])))
+            print(
+                "{} {}: {}\n  Spark: {}\n  Tusk:  {}".format(
+                    found, seed, query(int(seed)), *difference(sparks[seed], tusks[seed])
+                )
+            )
     print(f"{len(tusks)} queries: {dict(counts)}; Spark fails in {sum('error' in sparks[seed] for seed in tusks)}")
     return counts["wrong"] + counts["failed"] > 0 or counts["refused"] * 50 >= len(tusks)
 

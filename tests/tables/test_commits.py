@@ -11,7 +11,6 @@ from unittest import mock
 
 import pyarrow as pa
 from pyspark.sql.types import StructType
-
 from tusk._tables.files import commits, listing, writing
 from tusk._tables.files import file_systems as fs
 from tusk._tables.formats.base import Format

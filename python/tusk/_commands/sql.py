@@ -11,10 +11,7 @@ def _run(spark: Any, statement: str) -> bool:
     """Returns whether it succeeded."""
     try:
         frame = spark.sql(statement)
-        if (
-            spark.conf.get("spark.sql.cli.print.header", "false") == "true"
-            and frame.columns
-        ):
+        if spark.conf.get("spark.sql.cli.print.header", "false") == "true" and frame.columns:
             print("\t".join(frame.columns))
         for row in frame._text_rows():
             print("\t".join(row))
@@ -32,33 +29,21 @@ def run(script: str | None, database: str | None) -> int:
     from tusk.sql import SparkSession
 
     spark = SparkSession.builder.getOrCreate()
-    spark.sql(
-        "SELECT 1"
-    )  # The first query finds the packages that the next import needs.
+    spark.sql("SELECT 1")  # The first query finds the packages that the next import needs.
     from tusk._tables.syntax.tokens import is_blank, split_statements
 
     if database and not _run(spark, f"USE `{database.replace('`', '``')}`"):
         return 1
     if script is not None:
-        return int(
-            not all(
-                _run(spark, text)
-                for text in split_statements(script)
-                if not is_blank(text)
-            )
-        )
+        return int(not all(_run(spark, text) for text in split_statements(script) if not is_blank(text)))
     at_terminal, pending = sys.stdin.isatty(), ""
     if at_terminal:
         with contextlib.suppress(ImportError):
             import readline  # noqa: F401
     while True:
         try:
-            prompt = (
-                f"tusk-sql ({spark.catalog.currentDatabase()})> " if at_terminal else ""
-            )
-            line = input(
-                prompt if is_blank(pending) or not prompt else "> ".rjust(len(prompt))
-            )
+            prompt = f"tusk-sql ({spark.catalog.currentDatabase()})> " if at_terminal else ""
+            line = input(prompt if is_blank(pending) or not prompt else "> ".rjust(len(prompt)))
             *statements, pending = split_statements(f"{pending}{line}\n")
             for text in statements:
                 if text.strip().lower() in ("quit", "exit"):

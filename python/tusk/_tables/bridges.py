@@ -54,7 +54,9 @@ class _FromRdd(Files):
         with self._lock:
             if not self.uris:
                 folder = session.scratch.new_folder(self)
-                self._rdd._run(in_tasks(session.context, functools.partial(write_rows, self.schema, self._wraps)), output=folder)
+                self._rdd._run(
+                    in_tasks(session.context, functools.partial(write_rows, self.schema, self._wraps)), output=folder
+                )
                 self.uris = [folder]
                 self.refresh()
 
@@ -72,7 +74,9 @@ def _inferred(rdd: RDD, names: Sequence[str] | None, ratio: float | None) -> T.S
         if not T._has_nulltype(schema := T._merge_type(schema, schema_of(row))):
             break
     if T._has_nulltype(schema):
-        raise PySparkValueError("[CANNOT_DETERMINE_TYPE] A column is null in the first 100 rows: give createDataFrame a schema.")
+        raise PySparkValueError(
+            "[CANNOT_DETERMINE_TYPE] A column is null in the first 100 rows: give createDataFrame a schema."
+        )
     return schema
 
 
@@ -93,7 +97,9 @@ def rdd_of(session: Session, frame: Frame) -> RDD:
         folder = session.scratch.new_folder(frame)
         file_systems.make_folders(folder)
         parquet, layout = format_of("parquet", {}, dict(session.settings)), frame.node.layout
-        files = write_files(session, frame.node, frame.columns, parquet, _plain(frame.schema), T.StructType(), folder, 1 << 20)
+        files = write_files(
+            session, frame.node, frame.columns, parquet, _plain(frame.schema), T.StructType(), folder, 1 << 20
+        )
         numbers = [number for _, number in files if number is not None and number >= 0]
         count = max(layout.partitions, max(numbers, default=0) + 1) if len(numbers) == len(files) else len(files)
         groups: list[list[str]] = [[] for _ in range(count)]

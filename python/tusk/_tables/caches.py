@@ -48,7 +48,9 @@ class Cache:
             node.source.prepare(session)
         small = session.executor.is_small(node)
         # For a large input, the order that only a small one promises is not worth its price.
-        hidden = node.layout.columns(small) if small or not node.layout.of_input else [key.expr for key in node.layout.order]
+        hidden = (
+            node.layout.columns(small) if small or not node.layout.of_input else [key.expr for key in node.layout.order]
+        )
         columns = list(dict.fromkeys([*self.frame.columns, *hidden, *node.layout.columns(small)]))
         schema = T.StructType([T.StructField(f"c{at}", stored(column.type)) for at, column in enumerate(columns)])
         source = self._in_memory(node, columns, schema) or self._in_files(node, columns, schema)
@@ -62,7 +64,11 @@ class Cache:
         if not self.level.useMemory or session.context._conf.get("tusk.job.mode") == "disk":
             return None
         room = session.caches.room()
-        if session.executor.size(node) > room or session.executor.target(node).on_workers and session.executor.size(node) > 1 << 20:
+        if (
+            session.executor.size(node) > room
+            or session.executor.target(node).on_workers
+            and session.executor.size(node) > 1 << 20
+        ):
             return None
         with contextlib.closing(session.executor.batches(node, columns, "cache")) as found:  # type: ignore[type-var]
             for batch in found:
@@ -76,7 +82,9 @@ class Cache:
         session, source = self._session, Files.__new__(Files)
         folder = session.scratch.new_folder(source)
         file_systems.make_folders(folder)
-        files = write_files(session, node, columns, format_of("parquet", {}, dict(session.settings)), schema, T.StructType(), folder)
+        files = write_files(
+            session, node, columns, format_of("parquet", {}, dict(session.settings)), schema, T.StructType(), folder
+        )
         # Files of attempts that were repeated may lie there too.
         for entry in file_systems.children(folder):
             if entry.name not in {name for name, _ in files}:

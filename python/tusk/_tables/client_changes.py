@@ -66,7 +66,9 @@ def __init__(self: Any, plan: Any, session: Any) -> None:
     if not isinstance(plan, Planned):
         _seen.outer = False
         relation = plan.plan(session.client)
-        if not _seen.outer or plan._references or isinstance(plan, plans.LateralJoin):  # Else the query around it must come first.
+        if (
+            not _seen.outer or plan._references or isinstance(plan, plans.LateralJoin)
+        ):  # Else the query around it must come first.
             plan = Planned(session.tables, session.client.frame(relation))
     _init(self, plan, session)
 
@@ -110,14 +112,22 @@ def _text_rows(self: Any, most: int | None = None) -> list[list[str]]:
 @_replaces(DataFrame)
 def _show_string(self: Any, n: int = 20, truncate: bool | int = True, vertical: bool = False) -> str:
     count = max(0, min(n, 2**31 - 2))
-    return text_table(self.columns, _text_rows(self, count + 1), count, 20 if truncate is True else int(truncate), vertical)
+    return text_table(
+        self.columns, _text_rows(self, count + 1), count, 20 if truncate is True else int(truncate), vertical
+    )
 
 
 @_replaces(DataFrame)
 def _repr_html_(self: Any) -> str | None:
-    enabled, count, truncate = (self._session.conf.get(f"spark.sql.repl.eagerEval.{key}") for key in ("enabled", "maxNumRows", "truncate"))
+    enabled, count, truncate = (
+        self._session.conf.get(f"spark.sql.repl.eagerEval.{key}") for key in ("enabled", "maxNumRows", "truncate")
+    )
     self._support_repr_html = True
-    return html_table(self.columns, _text_rows(self, int(count) + 1), int(count), int(truncate)) if enabled.lower() == "true" else None
+    return (
+        html_table(self.columns, _text_rows(self, int(count) + 1), int(count), int(truncate))
+        if enabled.lower() == "true"
+        else None
+    )
 
 
 @_replaces(DataFrame)
@@ -150,7 +160,11 @@ DataFrame.registerTempTable = DataFrame.createOrReplaceTempView
 def inputFiles(self: Any) -> list[str]:
     from tusk._tables.plan.nodes import all_nodes
 
-    return [file.entry.uri for node in all_nodes(_frame(self).node) for file in getattr(getattr(node, "source", None), "files", ())]
+    return [
+        file.entry.uri
+        for node in all_nodes(_frame(self).node)
+        for file in getattr(getattr(node, "source", None), "files", ())
+    ]
 
 
 @_replaces(DataFrame, functools.cached_property)
@@ -186,7 +200,12 @@ def _reads_lines_too(read: Callable) -> Callable:
     return read_from
 
 
-DataFrameReader.json, DataFrameReader.csv = _reads_lines_too(DataFrameReader.json), _reads_lines_too(DataFrameReader.csv)
-ConnectSession.getActiveSession = classmethod(lambda cls: getattr(tusk.sql.SparkSession.getActiveSession(), "_tables", None))
+DataFrameReader.json, DataFrameReader.csv = (
+    _reads_lines_too(DataFrameReader.json),
+    _reads_lines_too(DataFrameReader.csv),
+)
+ConnectSession.getActiveSession = classmethod(
+    lambda cls: getattr(tusk.sql.SparkSession.getActiveSession(), "_tables", None)
+)
 ConnectSession.__del__ = lambda self: None
 serializers.CloudPickleSerializer.dumps = lambda self, value: dumps_for_sail(value)

@@ -70,7 +70,9 @@ def folder() -> str:
 @functools.cache
 def problem() -> str:
     """Returns "" if tables can be used, and else what to do."""
-    return requirements.problem() or ("" if folder() else "this copy of Tusk lacks the folder tusk_spark_client: install it again")
+    return requirements.problem() or (
+        "" if folder() else "this copy of Tusk lacks the folder tusk_spark_client: install it again"
+    )
 
 
 def path_of(name: str) -> str:
@@ -150,7 +152,9 @@ def require() -> None:
     if "pyspark" not in sys.modules:
         sys.path.insert(0, SHIM)
     if not str(importlib.import_module("pyspark").__file__).startswith(SHIM):
-        raise PySparkRuntimeError("tables need Tusk's own pyspark, and this program has imported another: run it by `tusk submit`")
+        raise PySparkRuntimeError(
+            "tables need Tusk's own pyspark, and this program has imported another: run it by `tusk submit`"
+        )
     merge_basics()
 
 

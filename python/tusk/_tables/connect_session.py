@@ -26,7 +26,10 @@ from tusk._tables.syntax.type_names import parse_type
 from tusk.rdd import RDD
 
 # The client would upload large lists to a server.
-_OF_CLIENT = {f"spark.sql.session.localRelation{name}": str(1 << 62) for name in ("CacheThreshold", "SizeLimit", "ChunkSizeRows", "ChunkSizeBytes", "BatchOfChunksSizeBytes")}
+_OF_CLIENT = {
+    f"spark.sql.session.localRelation{name}": str(1 << 62)
+    for name in ("CacheThreshold", "SizeLimit", "ChunkSizeRows", "ChunkSizeBytes", "BatchOfChunksSizeBytes")
+}
 
 
 class Planned(plans.LogicalPlan):
@@ -61,8 +64,12 @@ class Client(core.SparkConnectClient):
 
     def config(self, operation: Any) -> core.ConfigResult:
         kind = operation.WhichOneof("op_type")
-        asked = [(pair.key, pair.value) for pair in operation.get_with_default.pairs] or [(key, None) for key in getattr(operation, kind).keys]
-        return core.ConfigResult([(key, _OF_CLIENT.get(key) or self.session.settings.get(key, default)) for key, default in asked], [])
+        asked = [(pair.key, pair.value) for pair in operation.get_with_default.pairs] or [
+            (key, None) for key in getattr(operation, kind).keys
+        ]
+        return core.ConfigResult(
+            [(key, _OF_CLIENT.get(key) or self.session.settings.get(key, default)) for key, default in asked], []
+        )
 
     def _analyze(self, method: str, **given: Any) -> Any:
         result = core.AnalyzeResult.__new__(core.AnalyzeResult)
@@ -84,7 +91,9 @@ class Client(core.SparkConnectClient):
             return self._execute(req)
         frame = self.frame(req.plan.root)
         yield frame.schema
-        for batch in self.session.executor.batches(frame.node, frame.columns, getattr(frame, "text", ""), streams=progress is None):
+        for batch in self.session.executor.batches(
+            frame.node, frame.columns, getattr(frame, "text", ""), streams=progress is None
+        ):
             yield pa.RecordBatch.from_arrays(batch.columns, frame.names) if frame.fields else batch
 
 
@@ -114,7 +123,9 @@ class ConnectSession(SparkSession):
     def data_frame(self, frame: Frame) -> DataFrame:
         return DataFrame(Planned(self.tables, frame), self)
 
-    def createDataFrame(self, data: Any, schema: Any = None, samplingRatio: float | None = None, verifySchema: bool = True) -> DataFrame:
+    def createDataFrame(
+        self, data: Any, schema: Any = None, samplingRatio: float | None = None, verifySchema: bool = True
+    ) -> DataFrame:
         schema = parse_type(schema) if isinstance(schema, str) else schema
         if isinstance(data, RDD):
             return self.data_frame(bridges.frame_of(self.tables, data, schema, samplingRatio))

@@ -70,10 +70,15 @@ class Executor:
     def size(self, node: Node) -> int:
         below = list(nodes.all_nodes(node, lambda each: not any(cache.stored for cache in each.caches)))
         kept = sum(cache.size for each in below for cache in each.caches if cache.stored)
-        return kept + sum(each.source.size() for each in below if isinstance(each, nodes.Scan) and not any(c.stored for c in each.caches))
+        return kept + sum(
+            each.source.size()
+            for each in below
+            if isinstance(each, nodes.Scan) and not any(c.stored for c in each.caches)
+        )
 
     def is_small(self, node: Node) -> bool:
-        return self.size(node) <= self.small_bytes
+        """Whether Spark's order and partitions are kept in all operators."""
+        return self.size(node) <= max(self.small_bytes, 1 << 20)
 
     def prepare(self, node: Node, columns: Sequence[Expr]) -> None:
         """Fills the caches that the query reads, and lets the other sources get ready."""
@@ -88,10 +93,12 @@ class Executor:
         head = node
         while isinstance(head, (nodes.Compute, nodes.Renumber)):
             head = head.children[0]
-        first_rows = isinstance(head, nodes.Limit) and head.children[0].layout.of_input and head.children[0].layout.natural
-        if self.is_small(node) or first_rows and self.small_bytes > 0:
+        first_rows = (
+            isinstance(head, nodes.Limit) and head.children[0].layout.of_input and head.children[0].layout.natural
+        )
+        if self.small_bytes > 0 and (first_rows or self.size(node) <= self.small_bytes):
             return SERIAL._replace(small=self.is_small(node))
-        return self._parallel._replace(small=self.size(node) <= max(self.small_bytes, 1 << 20))
+        return self._parallel._replace(small=self.is_small(node))
 
     def translate(self, node: Node, columns: Sequence[Expr], target: Target) -> tuple[Any, Translation]:
         relation, translation = proto.Relation(), Translation(target, self._substitute, self.size)
@@ -105,14 +112,18 @@ class Executor:
                 each.source.prepare(self._session)
         return found
 
-    def batches(self, node: Node, columns: Sequence[Expr], text: str = "", quiet: bool = False, streams: bool = False) -> Iterator[pa.RecordBatch]:
+    def batches(
+        self, node: Node, columns: Sequence[Expr], text: str = "", quiet: bool = False, streams: bool = False
+    ) -> Iterator[pa.RecordBatch]:
         """Gives at least one batch. One that `streams` is not repeated once it has given rows."""
         self.prepare(node, columns)
         target = SERIAL if quiet else self.target(node)
         with contextlib.nullcontext() if quiet else self._on_page(node, columns, text, target):
             kinds, given, deadline = [arrow_type(column.type) for column in columns], False, None
             while True:
-                found = self.server(target).execute(self.translate(node, columns, target)[0], self._session.settings.for_sail())
+                found = self.server(target).execute(
+                    self.translate(node, columns, target)[0], self._session.settings.for_sail()
+                )
                 try:
                     for batch in list(found) if target.on_workers and not streams else found:
                         given, arrays = True, [conformed(array, kind) for array, kind in zip(batch.columns, kinds)]
@@ -129,8 +140,14 @@ class Executor:
     @contextlib.contextmanager
     def _on_page(self, node: Node, columns: Sequence[Expr], text: str, target: Target) -> Iterator[None]:
         link, number, began = self._session.context._link, next(_query_numbers), time.monotonic()
-        place = "on the workers" if target.on_workers else f"on this machine, in {target.tasks} task{'s' * (target.tasks > 1)}"
-        link.tell("query", number, str(call_site()), text, explain.logical_plan(node, numbers(columns)), "running", 0, place)
+        place = (
+            "on the workers"
+            if target.on_workers
+            else f"on this machine, in {target.tasks} task{'s' * (target.tasks > 1)}"
+        )
+        link.tell(
+            "query", number, str(call_site()), text, explain.logical_plan(node, numbers(columns)), "running", 0, place
+        )
         state = "succeeded"
         try:
             yield

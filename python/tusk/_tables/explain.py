@@ -13,16 +13,24 @@ MAX_LINES = 200
 
 
 def _text(expr: Expr) -> str:
-    return expr.label or f"{expr.value[0] if expr.kind == 'aggregate' else expr.value}({', '.join(map(_text, expr.args))})"
+    return (
+        expr.label or f"{expr.value[0] if expr.kind == 'aggregate' else expr.value}({', '.join(map(_text, expr.args))})"
+    )
 
 
 def _line(node: nodes.Node, needed: frozenset[int]) -> str:
     values = ", ".join(_text(expr) for column, expr in getattr(node, "values", ()) if column.value in needed)
     if isinstance(node, nodes.Scan):
-        return f"{node.source.describe()} [{', '.join(column.label for column in node.outputs if column.value in needed)}]"
+        return (
+            f"{node.source.describe()} [{', '.join(column.label for column in node.outputs if column.value in needed)}]"
+        )
     if isinstance(node, nodes.Compute):
         keys = node.layout.order[: node.layout.sorted_by] if node.layout != node.children[0].layout else ()
-        return f"Sort [{', '.join(_text(key.expr) + ' DESC' * (not key.ascending) for key in keys)}]" if keys else values and f"Project [{values}]"
+        return (
+            f"Sort [{', '.join(_text(key.expr) + ' DESC' * (not key.ascending) for key in keys)}]"
+            if keys
+            else values and f"Project [{values}]"
+        )
     if isinstance(node, nodes.Aggregate):
         return f"Aggregate [{', '.join(map(_text, node.keys))}], [{values}]"
     if isinstance(node, nodes.Renumber):
@@ -39,7 +47,9 @@ def _lines(node: nodes.Node, needed: frozenset[int], margin: str) -> Iterator[st
     used = [expr for column, expr in node.values if column.value in needed] if hasattr(node, "values") else node.uses
     sides = [column for side in getattr(node, "sides", ()) for column in getattr(side, "columns", side)]
     for child in () if cached else node.inputs():
-        yield from _lines(child, needed.union(*(expr.columns for expr in [*used, *sides, *getattr(node, "keys", ())])), margin)
+        yield from _lines(
+            child, needed.union(*(expr.columns for expr in [*used, *sides, *getattr(node, "keys", ())])), margin
+        )
 
 
 def logical_plan(node: nodes.Node, needed: frozenset[int]) -> str:
@@ -52,7 +62,9 @@ def _without_renaming(plan: str) -> str:
     for line in plan.splitlines():
         depth = len(line) - len(line.lstrip())
         dropped = [each for each in dropped if each < depth]
-        if re.fullmatch(r"\s*Projection(?:Exec)?: (?:expr=\[)?(?:[^(),]+(?:, |\]?$))*", line) and not re.search(r" [-+*/%<>=] ", line):
+        if re.fullmatch(r"\s*Projection(?:Exec)?: (?:expr=\[)?(?:[^(),]+(?:, |\]?$))*", line) and not re.search(
+            r" [-+*/%<>=] ", line
+        ):
             dropped.append(depth)
         else:
             lines.append(line[2 * len(dropped) :])
@@ -73,8 +85,14 @@ def sails_plan(text: str, heading: str, node: nodes.Node, scans: Sequence[nodes.
     section = text.partition(f"== {heading} ==\n")[2].partition("\n\n")[0].replace("?table?.", "")
     pieces = re.split(r"(DataSourceExec: partitions=.*|TableScan: \?table\?)", section)
     for at in range(1, len(pieces), 2):
-        near = re.findall(r"\bc\d+\b", pieces[at - 1])[::-1][:1] if "Exec" in pieces[at] else re.findall(r"\bc\d+\b", pieces[at + 1])[:1]
+        near = (
+            re.findall(r"\bc\d+\b", pieces[at - 1])[::-1][:1]
+            if "Exec" in pieces[at]
+            else re.findall(r"\bc\d+\b", pieces[at + 1])[:1]
+        )
         found = [scan for scan in scans if near and int(near[0][1:]) in scan.columns] or scans[: len(scans) == 1]
         pieces[at] = found[0].source.describe() if found else "Scan"
     section = _without_renaming("".join(pieces))
-    return re.sub(r"(#\d+|\bc\d+\b)(?:@\d+)?", lambda match: labels.get(names.get(match[1], match[1])) or match[1], section)
+    return re.sub(
+        r"(#\d+|\bc\d+\b)(?:@\d+)?", lambda match: labels.get(names.get(match[1], match[1])) or match[1], section
+    )

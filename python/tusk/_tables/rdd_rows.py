@@ -42,7 +42,9 @@ def write_rows(schema: T.StructType, wraps: bool, task: Task, records: Iterable[
             for row in batch:  # Arrow would cut 1.5 to 1 in a column of integers.
                 verify(row)
             batch = [tuple(row) if isinstance(row, tuple) else row for row in batch]
-            writer.write_table(LocalDataToArrowConversion.convert(batch, schema, False).rename_columns(target.names).cast(target))
+            writer.write_table(
+                LocalDataToArrowConversion.convert(batch, schema, False).rename_columns(target.names).cast(target)
+            )
 
 
 def read_rows(schema: T.StructType, environment: Mapping[str, str], uris: Sequence[str]) -> Iterator[Any]:
@@ -50,4 +52,6 @@ def read_rows(schema: T.StructType, environment: Mapping[str, str], uris: Sequen
     for uri in uris:
         with file_systems.open_file(uri) as stream:
             for batch in pq.ParquetFile(stream).iter_batches(BATCH_ROWS, use_threads=False):
-                yield from ArrowTableToRowsConversion.convert(pa.Table.from_batches([batch]), schema, binary_as_bytes=True)
+                yield from ArrowTableToRowsConversion.convert(
+                    pa.Table.from_batches([batch]), schema, binary_as_bytes=True
+                )

@@ -58,7 +58,9 @@ class Session:
 
     def uri(self, path: str) -> str:
         """A path without a scheme is in the DFS on a cluster, and else a local one."""
-        scheme, authority, rest = re.fullmatch(r"(?:([a-zA-Z][\w+.-]*):(?=/)(?://([^/]*))?)?(.*)", os.fspath(path), re.DOTALL).groups()  # type: ignore[union-attr]
+        scheme, authority, rest = re.fullmatch(
+            r"(?:([a-zA-Z][\w+.-]*):(?=/)(?://([^/]*))?)?(.*)", os.fspath(path), re.DOTALL
+        ).groups()  # type: ignore[union-attr]
         if not path:
             raise ValueError("Can not create a Path from an empty string")
         if scheme not in (None, "file", "hdfs"):
@@ -80,10 +82,27 @@ class Session:
         schema = parse_type(schema) if isinstance(schema, str) else schema
         return Frame.of(Memory(LocalDataToArrowConversion.convert(list(rows), schema, False) if rows else None, schema))
 
-    def read(self, format: str, uris: Sequence[str], options: Mapping[str, str], schema: T.StructType | None, live: bool = False) -> Frame:
+    def read(
+        self,
+        format: str,
+        uris: Sequence[str],
+        options: Mapping[str, str],
+        schema: T.StructType | None,
+        live: bool = False,
+    ) -> Frame:
         return Frame.of(Files(self, format, uris, {key.lower(): value for key, value in options.items()}, schema, live))
 
-    def write(self, frame: Frame, format: str, uri: str, options: Mapping[str, str], mode: str, partition_by: Sequence[str] = (), only: Mapping[str, str | None] | None = None, buckets: tuple[int, list[str], list[str]] | None = None) -> None:
+    def write(
+        self,
+        frame: Frame,
+        format: str,
+        uri: str,
+        options: Mapping[str, str],
+        mode: str,
+        partition_by: Sequence[str] = (),
+        only: Mapping[str, str | None] | None = None,
+        buckets: tuple[int, list[str], list[str]] | None = None,
+    ) -> None:
         if buckets:
             count, *names = buckets
             keys, order = ([self.resolver.within(frame).sql(quoted(name)) for name in each] for each in names)
@@ -92,26 +111,43 @@ class Session:
         folder = "/".join(folder_name(*pair) for pair in (only or {}).items())
         writes.write(self, frame, format, uri, options, mode, partition_by, folder)
 
-    def conformed(self, frame: Frame, schema: T.StructType, by_name: bool, constants: Mapping[str, str | None] | None = None, drops_others: bool = False) -> Frame:
+    def conformed(
+        self,
+        frame: Frame,
+        schema: T.StructType,
+        by_name: bool,
+        constants: Mapping[str, str | None] | None = None,
+        drops_others: bool = False,
+    ) -> Frame:
         """Gives the frame a table's columns, by the casts that Spark allows when it stores a value."""
         fold, resolver = self.settings.fold, self.resolver
         fixed = {fold(name): literal(value, D.STRING) for name, value in (constants or {}).items()}
         wanted = [fold(name) for name in schema.names if fold(name) not in fixed]
         given = dict(zip(map(fold, frame.names) if by_name else wanted, frame.columns))
         if len(frame.fields) != len(wanted) if not by_name else not drops_others and given.keys() - set(wanted):
-            raise analysis_error("INSERT_COLUMN_ARITY_MISMATCH", f"The table has the columns {wanted}, and the data has {frame.names}.")
+            raise analysis_error(
+                "INSERT_COLUMN_ARITY_MISMATCH", f"The table has the columns {wanted}, and the data has {frame.names}."
+            )
         items = []
         for field in schema:
             value, kind = fixed.get(fold(field.name)) or given.get(fold(field.name)) or literal(None), field.dataType
-            related = any(isinstance(value.type, each) and isinstance(kind, each) for each in (T.NumericType, D.DATETIMES, D.NESTED))
+            related = any(
+                isinstance(value.type, each) and isinstance(kind, each)
+                for each in (T.NumericType, D.DATETIMES, D.NESTED)
+            )
             safe = related or fold(field.name) in fixed or value.type in (kind, D.NULL) or D.stored(kind) == D.STRING
             if not safe or by_name and D.contains(kind, T.StructType) and not D.same(value.type, kind):
                 kinds = f'"{D.sql_name(value.type)}" to "{D.sql_name(kind)}"'
-                raise analysis_error("INCOMPATIBLE_DATA_FOR_TABLE.CANNOT_SAFELY_CAST", f"Cannot safely cast {quoted(field.name)} {kinds}.")
+                raise analysis_error(
+                    "INCOMPATIBLE_DATA_FOR_TABLE.CANNOT_SAFELY_CAST",
+                    f"Cannot safely cast {quoted(field.name)} {kinds}.",
+                )
             if isinstance(kind, (T.VarcharType, T.CharType)):
                 long = f"raise_error('Exceeds char/varchar type length limitation: {kind.length}')"
                 fitted = f"rpad($0, {kind.length})" if isinstance(kind, T.CharType) else f"left($0, {kind.length})"
-                value = resolver.sql(f"if(length(rtrim($0)) > {kind.length}, {long}, {fitted})", resolver.cast(value, kind))
+                value = resolver.sql(
+                    f"if(length(rtrim($0)) > {kind.length}, {long}, {fitted})", resolver.cast(value, kind)
+                )
             items.append(P.Item(resolver.cast(value, kind), [field.name], field.metadata))
         return P.project(resolver, frame, items)
 
@@ -128,7 +164,10 @@ class Session:
 
     def text_rows(self, frame: Frame, most: int | None = None) -> list[list[str]]:
         zone = self.settings.zone
-        return [[text_of(value, column.type, zone) for value, column in zip(row, frame.columns)] for row in self.rows(frame, most)]
+        return [
+            [text_of(value, column.type, zone) for value, column in zip(row, frame.columns)]
+            for row in self.rows(frame, most)
+        ]
 
     def explain(self, frame: Frame, mode: str) -> str:
         """It shows the plan for a large input, without the steps that only keep the order of a small one."""
@@ -136,10 +175,18 @@ class Session:
         target = self.executor.target(node)._replace(small=False, explains=True)
         relation, translation = self.executor.translate(node, frame.columns, target)
         text = self.executor.server(target._replace(on_workers=False)).explain(relation, True)
-        sections = {heading: explain.sails_plan(text, heading, node, translation.scans) for heading in ("Optimized Logical Plan", "Physical Plan")}
+        sections = {
+            heading: explain.sails_plan(text, heading, node, translation.scans)
+            for heading in ("Optimized Logical Plan", "Physical Plan")
+        }
         if mode == "extended":
-            own, columns = explain.logical_plan(node, numbers(frame.columns)), ", ".join(f"{f.name}: {f.dataType.simpleString()}" for f in frame.schema)
+            own, columns = (
+                explain.logical_plan(node, numbers(frame.columns)),
+                ", ".join(f"{f.name}: {f.dataType.simpleString()}" for f in frame.schema),
+            )
             sections = {"Parsed Logical Plan": own, "Analyzed Logical Plan": f"{columns}\n{own}", **sections}
         elif mode != "cost":
             del sections["Optimized Logical Plan"]
-        return "\n".join(f"== {heading} ==\n{plan}\n" for heading, plan in sections.items()) + "\n" * (mode != "extended")
+        return "\n".join(f"== {heading} ==\n{plan}\n" for heading, plan in sections.items()) + "\n" * (
+            mode != "extended"
+        )

@@ -40,9 +40,23 @@ DEFAULTS = {
 }
 _FOR_SAIL = ("session.timeZone", "ansi.enabled", "mapKeyDedupPolicy", "execution.", "legacy.execution.")
 # These would change results, and only their defaults are supported.
-_FIXED = {"timestampType": "TIMESTAMP_LTZ", "groupByOrdinal": "true", "orderByOrdinal": "true", "storeAssignmentPolicy": "ANSI"}
-_FIXED.update(dict.fromkeys(["parser.escapedStringLiterals", "ansi.doubleQuotedIdentifiers", "parser.quotedRegexColumnNames"], "false"))
-_KNOWN_LEGACY = ("timeParserPolicy", "createHiveTableByDefault", "execution.", "allowCreatingManagedTableUsingNonemptyLocation")
+_FIXED = {
+    "timestampType": "TIMESTAMP_LTZ",
+    "groupByOrdinal": "true",
+    "orderByOrdinal": "true",
+    "storeAssignmentPolicy": "ANSI",
+}
+_FIXED.update(
+    dict.fromkeys(
+        ["parser.escapedStringLiterals", "ansi.doubleQuotedIdentifiers", "parser.quotedRegexColumnNames"], "false"
+    )
+)
+_KNOWN_LEGACY = (
+    "timeParserPolicy",
+    "createHiveTableByDefault",
+    "execution.",
+    "allowCreatingManagedTableUsingNonemptyLocation",
+)
 
 
 def default_of(key: str) -> str | None:

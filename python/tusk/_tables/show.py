@@ -6,7 +6,9 @@ import html
 import re
 from collections.abc import Sequence
 
-_WIDE = re.compile("[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe10-\ufe19\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6]")
+_WIDE = re.compile(
+    "[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe10-\ufe19\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6]"
+)
 _ESCAPES = str.maketrans({"\n": "\\n", "\r": "\\r", "\t": "\\t", "\f": "\\f", "\b": "\\b", "\v": "\\v", "\a": "\\a"})
 
 
@@ -16,7 +18,9 @@ def _width(text: str) -> int:
 
 def _cells(rows: Sequence[Sequence[str]], truncate: int) -> list[list[str]]:
     def cut(text: str) -> str:
-        return text if not 0 < truncate < len(text) else text[:truncate] if truncate < 4 else text[: truncate - 3] + "..."
+        return (
+            text if not 0 < truncate < len(text) else text[:truncate] if truncate < 4 else text[: truncate - 3] + "..."
+        )
 
     return [[cut(text.translate(_ESCAPES)) for text in row] for row in rows]
 
@@ -41,7 +45,10 @@ def text_table(names: Sequence[str], rows: Sequence[Sequence[str]], count: int, 
         return "".join(f"{line}\n" for line in lines) + (_footer(rows, count) if rows else "(0 rows)")
     widths = [max(3, *map(_width, column)) for column in zip(head, *cells)]
     rule = f"+{'+'.join('-' * width for width in widths)}+\n"
-    lines = [f"|{'|'.join(_padded(text, width, truncate > 0) for text, width in zip(row, widths))}|\n" for row in [head, *cells]]
+    lines = [
+        f"|{'|'.join(_padded(text, width, truncate > 0) for text, width in zip(row, widths))}|\n"
+        for row in [head, *cells]
+    ]
     return rule + lines[0] + rule + "".join(lines[1:]) + rule + _footer(rows, count)
 
 

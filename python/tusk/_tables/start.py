@@ -16,7 +16,9 @@ from tusk.context import SparkContext
 def _dfs_settings(context: SparkContext) -> dict[str, str]:
     get = context._hadoop.get
     keys = ["fs.defaultFS", "dfs.nameservices", "dfs.replication", "dfs.client.use.datanode.hostname"]
-    keys += [f"dfs.client.block.write.replace-datanode-on-failure.{last}" for last in ("enable", "policy", "best-effort")]
+    keys += [
+        f"dfs.client.block.write.replace-datanode-on-failure.{last}" for last in ("enable", "policy", "best-effort")
+    ]
     for service in get("dfs.nameservices", "").replace(",", " ").split():
         keys.append(f"dfs.ha.namenodes.{service}")
         keys += [f"dfs.namenode.rpc-address.{service}.{node}" for node in get(keys[-1], "").replace(",", " ").split()]

@@ -19,7 +19,9 @@ _EPOCH = datetime.datetime(1970, 1, 1, tzinfo=datetime.timezone.utc)
 
 def time_zone(name: str) -> datetime.tzinfo:
     if offset := re.fullmatch(r"(?:UTC|GMT|UT)?([-+])(\d\d?):?(\d\d)?", name):
-        return datetime.timezone(int(f"{offset[1]}1") * datetime.timedelta(hours=int(offset[2]), minutes=int(offset[3] or 0)))
+        return datetime.timezone(
+            int(f"{offset[1]}1") * datetime.timedelta(hours=int(offset[2]), minutes=int(offset[3] or 0))
+        )
     try:
         return zoneinfo.ZoneInfo("UTC" if name == "Z" else name)
     except (KeyError, ValueError, OSError):
@@ -44,7 +46,11 @@ def python_values(array: Any) -> list[Any]:
         values = python_values(array.values.slice(offsets[0], offsets[-1] - offsets[0]))
         rows = [values[start - offsets[0] : end - offsets[0]] for start, end in zip(offsets, offsets[1:])]
     else:
-        return array.view(_plain_type(array.type)).to_pylist() if _plain_type(array.type) != array.type else array.to_pylist()
+        return (
+            array.view(_plain_type(array.type)).to_pylist()
+            if _plain_type(array.type) != array.type
+            else array.to_pylist()
+        )
     return [row if valid else None for row, valid in zip(rows, array.is_valid().to_pylist())]
 
 
@@ -80,7 +86,9 @@ def _interval(value: Any, kind: T.DataType) -> str:
         text = _day_time(value, kind)
     else:
         years, months = divmod(abs(value), 12)
-        text = "-" * (value < 0) + {(0, 0): f"{years}", (0, 1): f"{years}-{months}"}.get((kind.startField, kind.endField), f"{abs(value)}")
+        text = "-" * (value < 0) + {(0, 0): f"{years}", (0, 1): f"{years}-{months}"}.get(
+            (kind.startField, kind.endField), f"{abs(value)}"
+        )
     return f"INTERVAL '{text}' {kind.simpleString().upper().removeprefix('INTERVAL ')}"
 
 

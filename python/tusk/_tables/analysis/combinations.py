@@ -23,7 +23,10 @@ def _layout(left: nodes.Node, right: nodes.Node, how: str, condition: Expr | Non
     pairs = [part.args for part in conjuncts(condition or literal(True)) if part.value == "=="]
     side = right if how == "right" else left
     keys = [SortKey(arg) for pair in pairs for arg in pair if arg.kind == "column" and arg.value in side.columns]
-    sized = [all(each.source.has_size for each in nodes.all_nodes(node) if isinstance(each, nodes.Scan)) for node in (left, right)]
+    sized = [
+        all(each.source.has_size for each in nodes.all_nodes(node) if isinstance(each, nodes.Scan))
+        for node in (left, right)
+    ]
     if how in ("semi", "anti"):
         return Layout((*(() if sized[1] else keys), *left.layout.order))
     first, second = (right, left) if how == "right" or how == "inner" and sized == [True, False] else (left, right)
@@ -47,7 +50,9 @@ def join(resolver: Resolver, left: Frame, right: Frame, how: str, on: Syntax | S
     condition = condition or (None if how == "inner" else literal(True))
     node = nodes.Join(left.node, right.node, how, condition, _layout(left.node, right.node, how, condition))
     lefts = [field.nullable() if how in ("right", "full") else field for field in sides[0]]
-    rights = [field.nullable() if how in ("left", "full") else field for field in sides[1] if how not in ("semi", "anti")]
+    rights = [
+        field.nullable() if how in ("left", "full") else field for field in sides[1] if how not in ("semi", "anti")
+    ]
     hidden = [field for field in both.hidden if field.side and field.column.value in node.columns]
     frame = Frame(node, [*lefts, *rights], [left, right], hidden)
     if not pairs:
@@ -67,13 +72,19 @@ def _by_name(resolver: Resolver, left: Frame, right: Frame, allow_missing: bool)
     names = [field.name for field in {**sides[1], **sides[0]}.values()]
     names = [*left.names, *(name for name in names if fold(name) not in sides[0])]
     if not allow_missing and (odd := sides[0].keys() ^ sides[1].keys()):
-        raise analysis_error("UNRESOLVED_COLUMN_AMONG_FIELD_NAMES", f"Only one side of unionByName has {quoted(min(odd))}.")
+        raise analysis_error(
+            "UNRESOLVED_COLUMN_AMONG_FIELD_NAMES", f"Only one side of unionByName has {quoted(min(odd))}."
+        )
     for name in sides[0].keys() & sides[1].keys():
         a, b = (side[name].column.type for side in sides)
         if D.contains(a, T.StructType) and not D.same(a, b):
             raise refusal(f"unionByName of different structs in {quoted(name)}")
     left, right = (
-        project(resolver, frame, [Item(side[fold(name)].column if fold(name) in side else literal(None), [name]) for name in names])
+        project(
+            resolver,
+            frame,
+            [Item(side[fold(name)].column if fold(name) in side else literal(None), [name]) for name in names],
+        )
         for frame, side in zip((left, right), sides)
     )
     return left, right
@@ -82,7 +93,9 @@ def _by_name(resolver: Resolver, left: Frame, right: Frame, allow_missing: bool)
 def union(resolver: Resolver, frames: Sequence[Frame]) -> Frame:
     first, counts = frames[0], [len(frame.fields) for frame in frames]
     if len(set(counts)) > 1:
-        raise analysis_error("NUM_COLUMNS_MISMATCH", f"The inputs have different numbers of columns: {counts[0]} and {counts[-1]}.")
+        raise analysis_error(
+            "NUM_COLUMNS_MISMATCH", f"The inputs have different numbers of columns: {counts[0]} and {counts[-1]}."
+        )
     outputs = []
     for at, group in enumerate(zip(*(frame.columns for frame in frames))):
         if (kind := D.widest((column.type for column in group), resolver.session.settings.ansi)) is None:
@@ -95,16 +108,35 @@ def union(resolver: Resolver, frames: Sequence[Frame]) -> Frame:
         partition = resolver.call("+", layout.partition or literal(0), literal(offset))
         plain = layout.of_input and len(layout.order) <= 2 and layout.order[-1].expr.type == D.LONG
         position = layout.order[-1].expr if plain else row_number() if layout.order else literal(0, D.LONG)
-        sides.append(columns.of([*(resolver.cast(old, new.type) for old, new in zip(frame.columns, outputs)), partition, position]))
+        sides.append(
+            columns.of(
+                [*(resolver.cast(old, new.type) for old, new in zip(frame.columns, outputs)), partition, position]
+            )
+        )
         children.append(columns.node)
         offset += layout.partitions
     partition, position = new_column(D.INT, False), new_column(D.LONG, False)
-    layout = Layout((SortKey(partition), SortKey(position)), 0, all(f.node.layout.of_input for f in frames), False, partition, offset)
+    layout = Layout(
+        (SortKey(partition), SortKey(position)),
+        0,
+        all(f.node.layout.of_input for f in frames),
+        False,
+        partition,
+        offset,
+    )
     fields = (f._replace(column=column, origin=f.identity, qualifier=()) for f, column in zip(first.fields, outputs))
     return Frame(nodes.Union(children, sides, [*outputs, partition, position], layout), fields, [first])
 
 
-def set_operation(resolver: Resolver, operator: str, left: Frame, right: Frame, keeps_duplicates: bool, by_name: bool = False, allow_missing: bool = False) -> Frame:
+def set_operation(
+    resolver: Resolver,
+    operator: str,
+    left: Frame,
+    right: Frame,
+    keeps_duplicates: bool,
+    by_name: bool = False,
+    allow_missing: bool = False,
+) -> Frame:
     if by_name:
         left, right = _by_name(resolver, left, right, allow_missing)
     if operator == "union":

@@ -35,14 +35,20 @@ class Field(NamedTuple):
 class Frame:
     """`hidden` are columns that a filter or a sort can still name, though a select has left them out."""
 
-    def __init__(self, node: nodes.Node, fields: Iterable[Field], parents: Sequence[Frame] = (), hidden: Iterable[Field] = ()):
+    def __init__(
+        self, node: nodes.Node, fields: Iterable[Field], parents: Sequence[Frame] = (), hidden: Iterable[Field] = ()
+    ):
         self.node, self.fields, self.parents, self.hidden = node, list(fields), parents, list(hidden)
 
     @staticmethod
     def of(source: Source, schema: StructType | None = None) -> Frame:
         schema = source.schema if schema is None else schema
         outputs = [new_column(field.dataType, field.nullable, field.name) for field in schema]
-        places = new_column(LONG, False, "position"), new_column(INT, False, "partition"), new_column(STRING, False, "file")
+        places = (
+            new_column(LONG, False, "position"),
+            new_column(INT, False, "partition"),
+            new_column(STRING, False, "file"),
+        )
         fields = (Field(field.name, column, (), field.metadata) for field, column in zip(schema, outputs))
         return Frame(nodes.Scan(source, outputs, *places), fields)
 
@@ -71,7 +77,9 @@ class Frame:
         return Frame(self.node, (field._replace(qualifier=qualifier) for field in self.fields), [self])
 
     def renamed(self, names: Sequence[str]) -> Frame:
-        fields = (f._replace(name=name, column=f.column.but(label=name), qualifier=()) for f, name in zip(self.fields, names))
+        fields = (
+            f._replace(name=name, column=f.column.but(label=name), qualifier=()) for f, name in zip(self.fields, names)
+        )
         return self.showing(fields)
 
     def renumbered(self) -> Frame:
@@ -82,7 +90,9 @@ class Frame:
             return tuple(key._replace(expr=new[key.expr.value][0]) for key in old)
 
         partition = layout.partition and new[layout.partition.value][0]
-        layout = layout._replace(order=keys(layout.order), partition=partition, sorted_within=keys(layout.sorted_within))
+        layout = layout._replace(
+            order=keys(layout.order), partition=partition, sorted_within=keys(layout.sorted_within)
+        )
         fields = (f._replace(column=new[f.column.value][0].but(label=f.name), origin=f.identity) for f in self.fields)
         return Frame(nodes.Renumber(self.node, list(new.values()), layout), fields, [self])
 
@@ -92,5 +102,8 @@ class Frame:
             if any(frame is ancestor for frame in level):
                 return distance
             seen.update(map(id, level))
-            level, distance = list({id(p): p for frame in level for p in frame.parents if id(p) not in seen}.values()), distance + 1
+            level, distance = (
+                list({id(p): p for frame in level for p in frame.parents if id(p) not in seen}.values()),
+                distance + 1,
+            )
         return None

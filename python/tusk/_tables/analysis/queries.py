@@ -57,17 +57,28 @@ def hinted(resolver: Resolver, frame: Frame, name: str, args: Sequence[Syntax]) 
     if name not in ("coalesce", "repartition", "repartition_by_range", "rebalance") or not args:
         return frame
     count = args[0].value.value if args[0].kind == "resolved" and isinstance(args[0].value.value, int) else None
-    keys = [resolver.within(frame).resolve(tree.name(arg.value.value) if arg.kind == "resolved" else arg) for arg in args[count is not None :]]
+    keys = [
+        resolver.within(frame).resolve(tree.name(arg.value.value) if arg.kind == "resolved" else arg)
+        for arg in args[count is not None :]
+    ]
     if name == "coalesce":
         return P.coalesce(resolver, frame, count or 1)
     return P.repartition(resolver, frame, count, [*map(SortKey, keys)] if "range" in name else keys)
 
 
 class QueryPlanner:
-    def __init__(self, session: Session, parameters: Mapping[Any, Syntax] | None, tables: Mapping[str, Any] | None = None, outer: Scope | None = None):
+    def __init__(
+        self,
+        session: Session,
+        parameters: Mapping[Any, Syntax] | None,
+        tables: Mapping[str, Any] | None = None,
+        outer: Scope | None = None,
+    ):
         """`tables` has, by name, a Frame or a function that makes one. They hide those of the catalog."""
         self._session, self._parameters, self._tables = session, parameters, dict(tables or {})
-        self._resolver = Resolver(Scope(session, None, outer=outer), lambda query, scope: self._inside(scope).query(query), parameters)
+        self._resolver = Resolver(
+            Scope(session, None, outer=outer), lambda query, scope: self._inside(scope).query(query), parameters
+        )
 
     def _inside(self, outer: Scope | None) -> QueryPlanner:
         return QueryPlanner(self._session, self._parameters, self._tables, outer)
@@ -88,14 +99,20 @@ class QueryPlanner:
         steps = [self._session.checkpoint(self._named(self._body(body.left), table.columns))]
         while self._session.rows(steps[-1], 1):
             if len(steps) > MAX_RECURSION:
-                raise error("SparkException", "RECURSION_LEVEL_LIMIT_EXCEEDED", f"{table.name} has not ended after {MAX_RECURSION} steps.")
+                raise error(
+                    "SparkException",
+                    "RECURSION_LEVEL_LIMIT_EXCEEDED",
+                    f"{table.name} has not ended after {MAX_RECURSION} steps.",
+                )
             step = QueryPlanner(self._session, self._parameters, {**self._tables, name: steps[-1]})._body(body.right)
             steps.append(self._session.checkpoint(step.renamed(steps[0].names)))
         return union(self._resolver, steps)
 
     def _named(self, frame: Frame, names: Sequence[str]) -> Frame:
         if names and len(names) != len(frame.fields):
-            raise analysis_error("ASSIGNMENT_ARITY_MISMATCH", f"There are {len(names)} names for {len(frame.fields)} columns.")
+            raise analysis_error(
+                "ASSIGNMENT_ARITY_MISMATCH", f"There are {len(names)} names for {len(frame.fields)} columns."
+            )
         return frame.renamed(names) if names else frame
 
     def _number(self, item: Syntax | None) -> Any:
@@ -118,7 +135,9 @@ class QueryPlanner:
 
     def _body(self, body: tree.Body) -> Frame:
         if isinstance(body, SetOperation):
-            return set_operation(self._resolver, body.operator, self._body(body.left), self._body(body.right), body.keeps_duplicates)
+            return set_operation(
+                self._resolver, body.operator, self._body(body.left), self._body(body.right), body.keeps_duplicates
+            )
         return self.query(body) if isinstance(body, Query) else self._select(body, ())
 
     def _sorted(self, frame: Frame, order: Sequence[Syntax]) -> Frame:
@@ -137,9 +156,29 @@ class QueryPlanner:
         if select.where is not None:
             frame = P.filtered(resolver, frame, resolver.condition(select.where))
         items = P.items_of(resolver, select.items)
-        items = [item if item.names or item.expr.kind in ("column", "generator") else item._replace(names=[P.name_of(item) if not getattr(item.expr, "cast_of", "") or item.expr.label.count("CAST(") == 1 else item.expr.label]) for item in items]
-        outputs = list({(P.name_of(item), item.expr): Field(P.name_of(item), item.expr) for item in items if item.expr.kind != "generator"}.values())
-        inputs_first, outputs_first = resolver.within(frame, frame.fields, outputs), resolver.within(frame, outputs, frame.fields)
+        items = [
+            item
+            if item.names or item.expr.kind in ("column", "generator")
+            else item._replace(
+                names=[
+                    P.name_of(item)
+                    if not getattr(item.expr, "cast_of", "") or item.expr.label.count("CAST(") == 1
+                    else item.expr.label
+                ]
+            )
+            for item in items
+        ]
+        outputs = list(
+            {
+                (P.name_of(item), item.expr): Field(P.name_of(item), item.expr)
+                for item in items
+                if item.expr.kind != "generator"
+            }.values()
+        )
+        inputs_first, outputs_first = (
+            resolver.within(frame, frame.fields, outputs),
+            resolver.within(frame, outputs, frame.fields),
+        )
         outputs_first = outputs_first.but(inputs=inputs_first)
         having, qualify = (item and outputs_first.condition(item) for item in (select.having, select.qualify))
         late = select.distinct or any(item.expr.kind == "generator" for item in items)
@@ -147,8 +186,20 @@ class QueryPlanner:
         if select.grouping or having or any(P.has_aggregate(each.expr) for each in items):
             by = select.grouping or tree.Grouping([])
             exprs = [item.expr for item in items if not P.has_aggregate(item.expr)] if by.by_all else []
-            groups = P.Groups(resolver, frame, exprs or [_by_position(key, items) or inputs_first.resolve(key) for key in by.keys], by.sets)
-            items = [item._replace(expr=groups.after(item.expr), names=item.names or [P.name_of(item)] * (item.expr.label == "window" or item.expr.kind != "generator")) for item in items]
+            groups = P.Groups(
+                resolver,
+                frame,
+                exprs or [_by_position(key, items) or inputs_first.resolve(key) for key in by.keys],
+                by.sets,
+            )
+            items = [
+                item._replace(
+                    expr=groups.after(item.expr),
+                    names=item.names
+                    or [P.name_of(item)] * (item.expr.label == "window" or item.expr.kind != "generator"),
+                )
+                for item in items
+            ]
             having, qualify = (condition and groups.after(condition) for condition in (having, qualify))
             keys, frame = [key._replace(expr=groups.after(key.expr)) for key in keys], groups.frame()
         for condition in filter(None, (having, qualify)):
@@ -166,7 +217,9 @@ class QueryPlanner:
                 frame = self._sorted(frame, order)
             except AnalysisException:
                 keys, made = self._sort_keys(outputs_first, order, items), dict(zip(before, frame.columns))
-                if select.distinct and any(not key.expr.rewritten(made.get).columns <= shown.node.columns & frame.node.columns for key in keys):
+                if select.distinct and any(
+                    not key.expr.rewritten(made.get).columns <= shown.node.columns & frame.node.columns for key in keys
+                ):
                     raise
         if keys:
             frame = P.sort(resolver, frame, [key._replace(expr=key.expr.rewritten(made.get)) for key in keys])
@@ -180,7 +233,11 @@ class QueryPlanner:
     def _table_relation(self, parts: tuple[str, ...]) -> Frame:
         known = self._tables.get(parts[0].lower()) if len(parts) == 1 else None
         frame = known or self._session.catalog.frame(parts)
-        qualifier = ("spark_catalog", self._session.catalog.current, *parts)[-3:] if len(parts) == 1 else ("spark_catalog", *parts)[-3:]
+        qualifier = (
+            ("spark_catalog", self._session.catalog.current, *parts)[-3:]
+            if len(parts) == 1
+            else ("spark_catalog", *parts)[-3:]
+        )
         return (frame.renumbered() if self._resolver.scope.outer else frame).aliased(*qualifier)
 
     def _query_relation(self, query: Query) -> Frame:
@@ -189,7 +246,9 @@ class QueryPlanner:
     def _values_relation(self, rows: Sequence[Sequence[Syntax]]) -> Frame:
         resolver = self._resolver.within(None)
         if len({len(row) for row in rows}) > 1:
-            raise analysis_error("INVALID_INLINE_TABLE.NUM_COLUMNS_MISMATCH", "The rows of VALUES have different lengths.")
+            raise analysis_error(
+                "INVALID_INLINE_TABLE.NUM_COLUMNS_MISMATCH", "The rows of VALUES have different lengths."
+            )
         names = [item.value[0][0] if item.kind == "alias" else f"col{at}" for at, item in enumerate(rows[0], 1)]
         structs = [struct_of(names, [*map(resolver.resolve, row)]) for row in rows]
         return P.project(resolver, one_row(), [Item(resolver.call("inline", resolver.call("array", *structs)))])
@@ -217,17 +276,25 @@ class QueryPlanner:
         generator = self._resolver.within(frame).resolve(call)
         if generator.kind != "generator":
             raise analysis_error("UNSUPPORTED_GENERATOR.NOT_GENERATOR", f"{generator.label} makes no rows.")
-        generator = Expr("generator", generator.value._replace(outer=outer or generator.value.outer), generator.args, generator.type)
+        generator = Expr(
+            "generator", generator.value._replace(outer=outer or generator.value.outer), generator.args, generator.type
+        )
         made = P.project(self._resolver, frame, [Item(generator, columns)]).aliased(name)
         return Frame(made.node, [*frame.fields, *made.fields], [frame])
 
     def _others(self, frame: Frame, used: Sequence[Item]) -> list[Item]:
-        return [Item(f.column, [f.name]) for f in frame.fields if not any(f.column.value in item.expr.columns for item in used)]
+        return [
+            Item(f.column, [f.name])
+            for f in frame.fields
+            if not any(f.column.value in item.expr.columns for item in used)
+        ]
 
     def _pivot_relation(self, value: tuple, below: Relation) -> Frame:
         resolver = self._resolver.within(frame := self._relation(below))
         aggregates, (column,), values = (P.items_of(resolver, each) for each in (value[0], [value[1]], value[2]))
-        return reshaping.pivot(resolver, frame, self._others(frame, [*aggregates, column]), column.expr, values, aggregates)
+        return reshaping.pivot(
+            resolver, frame, self._others(frame, [*aggregates, column]), column.expr, values, aggregates
+        )
 
     def _unpivot_relation(self, value: tuple, below: Relation) -> Frame:
         resolver = self._resolver.within(frame := self._relation(below))
@@ -236,13 +303,23 @@ class QueryPlanner:
         return frame if value[3] else P.filtered(resolver, frame, resolver.call("isnotnull", frame.columns[-1]))
 
     def _sample_relation(self, value: tuple[str, Syntax, int | None], below: Relation) -> Frame:
-        frame, amount, seed = self._relation(below), self._number(value[1]), random.getrandbits(62) if value[2] is None else value[2]
-        return limited(frame, amount) if value[0] == "rows" else reshaping.sample(self._resolver, frame, 0.0, float(amount) / 100, seed, False, False)
+        frame, amount, seed = (
+            self._relation(below),
+            self._number(value[1]),
+            random.getrandbits(62) if value[2] is None else value[2],
+        )
+        return (
+            limited(frame, amount)
+            if value[0] == "rows"
+            else reshaping.sample(self._resolver, frame, 0.0, float(amount) / 100, seed, False, False)
+        )
 
 
 def _by_position(item: Syntax, items: Sequence[Item]) -> Expr | None:
     if item.kind != "resolved" or item.value.type != INT:
         return None
     if not 1 <= item.value.value <= len(items):
-        raise analysis_error("ORDER_BY_POS_OUT_OF_RANGE", f"Position {item.value.value} is not among the {len(items)} columns.")
+        raise analysis_error(
+            "ORDER_BY_POS_OUT_OF_RANGE", f"Position {item.value.value} is not among the {len(items)} columns."
+        )
     return items[item.value.value - 1].expr

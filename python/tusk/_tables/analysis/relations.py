@@ -45,10 +45,15 @@ def schema_of(text: str) -> T.DataType:
 
 
 class RelationPlanner:
-    def __init__(self, session: Session, references: Mapping[int, Any] | None = None, outer: Scope | None = None) -> None:
+    def __init__(
+        self, session: Session, references: Mapping[int, Any] | None = None, outer: Scope | None = None
+    ) -> None:
         self._session, self._references, self._outer = session, dict(references or {}), outer
         self.syntax = ClientExpressions(session.frames.get, self._references.__getitem__)
-        self._resolver = Resolver(Scope(session, None, outer=outer), lambda plan, scope: RelationPlanner(session, self._references, scope).plan(plan))
+        self._resolver = Resolver(
+            Scope(session, None, outer=outer),
+            lambda plan, scope: RelationPlanner(session, self._references, scope).plan(plan),
+        )
 
     def plan(self, relation: Any) -> Frame:
         kind = relation.WhichOneof("rel_type")
@@ -66,7 +71,11 @@ class RelationPlanner:
     def _fields(self, resolver: Resolver, names: Sequence[str]) -> list[Field]:
         scope = resolver.scope
         exact = {field.name: field for field in scope.levels[0]}
-        return [exact.get(name) or scope.field(tree.Name(column_name(name))) for name in names] if names else list(scope.levels[0])
+        return (
+            [exact.get(name) or scope.field(tree.Name(column_name(name))) for name in names]
+            if names
+            else list(scope.levels[0])
+        )
 
     def _cached_remote_relation(self, message: Any) -> Frame:
         frame = self._session.frames[int(message.relation_id)]
@@ -86,19 +95,35 @@ class RelationPlanner:
         source, session = message.data_source, self._session
         options = {key.lower(): value for key, value in source.options.items()}
         uris = [session.uri(path) for path in [*source.paths, *filter(None, [options.pop("path", None)])]]
-        return session.read(source.format or session.settings["spark.sql.sources.default"], uris, options, schema_of(source.schema) if source.schema else None)
+        return session.read(
+            source.format or session.settings["spark.sql.sources.default"],
+            uris,
+            options,
+            schema_of(source.schema) if source.schema else None,
+        )
 
     def _local_relation(self, message: Any) -> Frame:
         table = pa.ipc.open_stream(message.data).read_all() if message.HasField("data") else None
-        schema = schema_of(message.schema) if message.schema else from_arrow_schema(table.schema, prefer_timestamp_ntz=True)  # type: ignore[union-attr]
+        schema = (
+            schema_of(message.schema) if message.schema else from_arrow_schema(table.schema, prefer_timestamp_ntz=True)
+        )  # type: ignore[union-attr]
         schema = schema if isinstance(schema, T.StructType) else T.StructType().add("value", schema)
         return Frame.of(Memory(table, schema, self._session.context.defaultParallelism))
 
     def _range(self, message: Any) -> Frame:
-        return Frame.of(Numbers(message.start, message.end, message.step, message.num_partitions or self._session.context.defaultParallelism))
+        return Frame.of(
+            Numbers(
+                message.start,
+                message.end,
+                message.step,
+                message.num_partitions or self._session.context.defaultParallelism,
+            )
+        )
 
     def _unresolved_table_valued_function(self, message: Any) -> Frame:
-        return queries.table_function(self._resolver, tree.call(message.function_name, *self.syntax.all(message.arguments)))
+        return queries.table_function(
+            self._resolver, tree.call(message.function_name, *self.syntax.all(message.arguments))
+        )
 
     def _project(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
         return P.project(resolver, frame, self._items(resolver, message.expressions))
@@ -109,19 +134,29 @@ class RelationPlanner:
         old = P.items_of(resolver, [tree.STAR])
         added = [item for name, item in new.items() if name not in map(fold, frame.names)]
         if any(P.has_aggregate(item.expr) for item in new.values()) and old:
-            raise analysis_error("MISSING_GROUP_BY", "withColumn takes no aggregate function: use groupBy, or a window.")
-        return P.project(resolver, frame, [*(new.get(fold(name), item) for name, item in zip(frame.names, old)), *added])
+            raise analysis_error(
+                "MISSING_GROUP_BY", "withColumn takes no aggregate function: use groupBy, or a window."
+            )
+        return P.project(
+            resolver, frame, [*(new.get(fold(name), item) for name, item in zip(frame.names, old)), *added]
+        )
 
     def _with_columns_renamed(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
         fields = frame.fields
         for rename in message.renames:
             name = rename.new_col_name
-            fields = [f._replace(name=name, qualifier=()) if resolver.scope.equal([f.name], [rename.col_name]) else f for f in fields]
+            fields = [
+                f._replace(name=name, qualifier=()) if resolver.scope.equal([f.name], [rename.col_name]) else f
+                for f in fields
+            ]
         return frame.showing(fields)
 
     def _to_df(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
         if len(message.column_names) != len(frame.fields):
-            raise analysis_error("ASSIGNMENT_ARITY_MISMATCH", f"toDF has {len(message.column_names)} names for {len(frame.fields)} columns.")
+            raise analysis_error(
+                "ASSIGNMENT_ARITY_MISMATCH",
+                f"toDF has {len(message.column_names)} names for {len(frame.fields)} columns.",
+            )
         return frame.renamed(message.column_names)
 
     def _to_schema(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
@@ -130,8 +165,12 @@ class RelationPlanner:
     def _drop(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
         found = [resolver.scope.find(item.value) for item in self.syntax.all(message.columns) if item.kind == "name"]
         columns = [each[0].column for each in found if each]
-        named = [f for f in frame.fields if any(resolver.scope.equal([f.name], [name]) for name in message.column_names)]
-        return frame.showing(f for f in frame.fields if f.column not in columns and not any(f is each for each in named))
+        named = [
+            f for f in frame.fields if any(resolver.scope.equal([f.name], [name]) for name in message.column_names)
+        ]
+        return frame.showing(
+            f for f in frame.fields if f.column not in columns and not any(f is each for each in named)
+        )
 
     def _subquery_alias(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
         return frame.aliased(*message.qualifier, message.alias)
@@ -167,55 +206,95 @@ class RelationPlanner:
         return queries.limited(frame, None, max(count - message.limit, 0))
 
     def _deduplicate(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
-        keys = [field for name in message.column_names for field in frame.fields if resolver.scope.equal([name], [field.name])]
+        keys = [
+            field
+            for name in message.column_names
+            for field in frame.fields
+            if resolver.scope.equal([name], [field.name])
+        ]
         if len(keys) < len(message.column_names):
-            raise analysis_error("UNRESOLVED_COLUMN_AMONG_FIELD_NAMES", f"Not all of {list(message.column_names)} are among {frame.names}.")
+            raise analysis_error(
+                "UNRESOLVED_COLUMN_AMONG_FIELD_NAMES",
+                f"Not all of {list(message.column_names)} are among {frame.names}.",
+            )
         return P.distinct(resolver, frame, None if message.all_columns_as_keys else keys)
 
     def _repartition(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
         return (P.repartition if message.shuffle else P.coalesce)(resolver, frame, message.num_partitions)
 
     def _repartition_by_expression(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
-        keys = [resolver.sort_key(key) if key.kind == "sort" else resolver.resolve(key) for key in self.syntax.all(message.partition_exprs)]
+        keys = [
+            resolver.sort_key(key) if key.kind == "sort" else resolver.resolve(key)
+            for key in self.syntax.all(message.partition_exprs)
+        ]
         return P.repartition(resolver, frame, message.num_partitions or None, keys)
 
     def _hint(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
         return queries.hinted(resolver, frame, message.name, self.syntax.all(message.parameters))
 
     def _aggregate(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
-        keys, values = self._items(resolver, message.grouping_expressions), self._items(resolver, message.aggregate_expressions)
+        keys, values = (
+            self._items(resolver, message.grouping_expressions),
+            self._items(resolver, message.aggregate_expressions),
+        )
         if message.group_type == message.GROUP_TYPE_PIVOT:
             column = resolver.resolve(self.syntax.one(message.pivot.col))
             chosen = [Item(resolver.resolve(read_literal(value))) for value in message.pivot.values]
-            return reshaping.pivot(resolver, frame, keys, column, chosen or reshaping.pivot_values(resolver, frame, column), values)
+            return reshaping.pivot(
+                resolver, frame, keys, column, chosen or reshaping.pivot_values(resolver, frame, column), values
+            )
         exprs = [key.expr for key in keys]
         sets = {
             message.GROUP_TYPE_ROLLUP: lambda: tree.rollup_sets(len(keys)),
             message.GROUP_TYPE_CUBE: lambda: tree.cube_sets(len(keys)),
-            message.GROUP_TYPE_GROUPING_SETS: lambda: [[exprs.index(item.expr) for item in self._items(resolver, each.grouping_set)] for each in message.grouping_sets],
+            message.GROUP_TYPE_GROUPING_SETS: lambda: [
+                [exprs.index(item.expr) for item in self._items(resolver, each.grouping_set)]
+                for each in message.grouping_sets
+            ],
         }.get(message.group_type, lambda: None)()
         return P.grouped(resolver, frame, keys, values, sets)
 
     def _join(self, message: Any) -> Frame:
-        on = self.syntax.one(message.join_condition) if message.HasField("join_condition") else list(message.using_columns) or None
+        on = (
+            self.syntax.one(message.join_condition)
+            if message.HasField("join_condition")
+            else list(message.using_columns) or None
+        )
         return join(self._resolver, self.plan(message.left), self.plan(message.right), _JOINS[message.join_type], on)
 
     def _lateral_join(self, message: Any) -> Frame:
-        left, on = self.plan(message.left), self.syntax.one(message.join_condition) if message.HasField("join_condition") else None
+        left, on = (
+            self.plan(message.left),
+            self.syntax.one(message.join_condition) if message.HasField("join_condition") else None,
+        )
         right = RelationPlanner(self._session, self._references, self._resolver.within(left).scope).plan(message.right)
         return join(self._resolver, left, right, _JOINS[message.join_type], on)
 
     def _set_op(self, message: Any) -> Frame:
         operator = {1: "intersect", 2: "union", 3: "except"}[message.set_op_type]
         sides = self.plan(message.left_input), self.plan(message.right_input)
-        return set_operation(self._resolver, operator, *sides, message.is_all, message.by_name, message.allow_missing_columns)
+        return set_operation(
+            self._resolver, operator, *sides, message.is_all, message.by_name, message.allow_missing_columns
+        )
 
     def _sample(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
-        return reshaping.sample(resolver, frame, message.lower_bound, message.upper_bound, message.seed, message.with_replacement, message.deterministic_order)
+        return reshaping.sample(
+            resolver,
+            frame,
+            message.lower_bound,
+            message.upper_bound,
+            message.seed,
+            message.with_replacement,
+            message.deterministic_order,
+        )
 
     def _sample_by(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
         column = self.syntax.one(message.col)
-        branches = [part for each in message.fractions for part in (tree.call("<=>", column, read_literal(each.stratum)), tree.resolved(literal(each.fraction)))]
+        branches = [
+            part
+            for each in message.fractions
+            for part in (tree.call("<=>", column, read_literal(each.stratum)), tree.resolved(literal(each.fraction)))
+        ]
         fraction = resolver.resolve(tree.call("when", *branches, tree.resolved(literal(0.0))))
         return P.filtered(resolver, frame, resolver.sql(f"rand({message.seed}L) < $0", fraction))
 
@@ -223,7 +302,9 @@ class RelationPlanner:
         ids = self._items(resolver, message.ids)
         others = [item for item in P.items_of(resolver, [tree.STAR]) if item.expr not in [each.expr for each in ids]]
         values = self._items(resolver, message.values.values) if message.HasField("values") else others
-        return reshaping.unpivot(resolver, frame, ids, values, [message.variable_column_name, message.value_column_name])
+        return reshaping.unpivot(
+            resolver, frame, ids, values, [message.variable_column_name, message.value_column_name]
+        )
 
     def _fill_na(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
         values = [resolver.resolve(read_literal(value)) for value in message.values]
@@ -231,23 +312,35 @@ class RelationPlanner:
 
     def _drop_na(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
         fields = self._fields(resolver, message.cols)
-        return reshaping.drop_nulls(resolver, frame, fields, message.min_non_nulls if message.HasField("min_non_nulls") else len(fields))
+        return reshaping.drop_nulls(
+            resolver, frame, fields, message.min_non_nulls if message.HasField("min_non_nulls") else len(fields)
+        )
 
     def _replace(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
-        pairs = [(resolver.resolve(read_literal(each.old_value)), resolver.resolve(read_literal(each.new_value))) for each in message.replacements]
+        pairs = [
+            (resolver.resolve(read_literal(each.old_value)), resolver.resolve(read_literal(each.new_value)))
+            for each in message.replacements
+        ]
         return reshaping.replace(resolver, frame, self._fields(resolver, message.cols), pairs)
 
     def _describe(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
-        return reshaping.summary(resolver, frame, self._fields(resolver, message.cols), "count mean stddev min max".split())
+        return reshaping.summary(
+            resolver, frame, self._fields(resolver, message.cols), "count mean stddev min max".split()
+        )
 
     def _summary(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
-        return reshaping.summary(resolver, frame, frame.fields, message.statistics or "count mean stddev min 25% 50% 75% max".split())
+        return reshaping.summary(
+            resolver, frame, frame.fields, message.statistics or "count mean stddev min 25% 50% 75% max".split()
+        )
 
     def _crosstab(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
         return reshaping.crosstab(resolver, frame, *self._fields(resolver, [message.col1, message.col2]))
 
     def _of_pair(self, template: str, message: Any, frame: Frame, resolver: Resolver) -> Frame:
-        columns = [resolver.sql("coalesce($0::double, 0)", field.column) for field in self._fields(resolver, [message.col1, message.col2])]
+        columns = [
+            resolver.sql("coalesce($0::double, 0)", field.column)
+            for field in self._fields(resolver, [message.col1, message.col2])
+        ]
         return P.project(resolver, frame, [Item(resolver.sql(template, *columns), ["value"])])
 
     def _cov(self, *given: Any) -> Frame:
@@ -259,7 +352,10 @@ class RelationPlanner:
     def _approx_quantile(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
         fractions = resolver.call("array", *map(literal, message.probabilities))
         template = "coalesce(percentile_approx(nanvl($0, NULL), $1), array())"
-        lists = [resolver.sql(template, resolver.cast(field.column, DOUBLE), fractions) for field in self._fields(resolver, message.cols)]
+        lists = [
+            resolver.sql(template, resolver.cast(field.column, DOUBLE), fractions)
+            for field in self._fields(resolver, message.cols)
+        ]
         return P.project(resolver, frame, [Item(resolver.call("array", *lists), ["quantiles"])])
 
     def _python(self, over: str, function: Any, inputs: Sequence[tuple[Frame, Sequence[Any]]]) -> Frame:
@@ -283,5 +379,8 @@ class RelationPlanner:
         return self._python("groups", message.func, [(frame, message.grouping_expressions)])
 
     def _co_group_map(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
-        inputs = [(frame, message.input_grouping_expressions), (self.plan(message.other), message.other_grouping_expressions)]
+        inputs = [
+            (frame, message.input_grouping_expressions),
+            (self.plan(message.other), message.other_grouping_expressions),
+        ]
         return self._python("cogroups", message.func, inputs)

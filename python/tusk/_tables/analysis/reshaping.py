@@ -12,7 +12,7 @@ from tusk._tables.analysis import projections as P
 from tusk._tables.analysis.frames import Field, Frame
 from tusk._tables.analysis.projections import Item
 from tusk._tables.analysis.resolver import Resolver, only_where
-from tusk._tables.errors import analysis_error, error
+from tusk._tables.errors import analysis_error, error, refusal
 from tusk._tables.functions.collections import struct_of
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan.expressions import Expr, SortKey, case, joined, literal, test
@@ -31,25 +31,49 @@ _STATISTICS = {
 
 def pivot_values(resolver: Resolver, frame: Frame, column: Expr) -> list[Item]:
     session, values = resolver.session, P.distinct(resolver, P.project(resolver, frame, [Item(column, ["value"])]))
+    if isinstance(column.type, D.NESTED):
+        raise refusal("A pivot on arrays or structs without a list of values")
     most = int(session.settings["spark.sql.pivotMaxValues"])
     rows = session.rows(P.sort(resolver, values, [SortKey(values.columns[0])]), most + 1)
     if len(rows) > most:
-        raise analysis_error("", f"The pivot column {column.label} has more than {most} values: raise spark.sql.pivotMaxValues.")
-    return [Item(literal(value, column.type, "null" if value is None else text_of(value, column.type, session.settings.zone))) for (value,) in rows]
+        raise analysis_error(
+            "", f"The pivot column {column.label} has more than {most} values: raise spark.sql.pivotMaxValues."
+        )
+    return [
+        Item(
+            literal(value, column.type, "null" if value is None else text_of(value, column.type, session.settings.zone))
+        )
+        for (value,) in rows
+    ]
 
 
-def pivot(resolver: Resolver, frame: Frame, keys: Sequence[Item], column: Expr, values: Sequence[Item], aggregates: Sequence[Item], empty: Expr | None = None) -> Frame:
+def pivot(
+    resolver: Resolver,
+    frame: Frame,
+    keys: Sequence[Item],
+    column: Expr,
+    values: Sequence[Item],
+    aggregates: Sequence[Item],
+    empty: Expr | None = None,
+) -> Frame:
     items = []
     for value in values:
         chosen = resolver.call("<=>", column, resolver.cast(value.expr, column.type))
         for each in aggregates:
             expr = case(resolver.sql("bool_or($0)", chosen), only_where(each.expr, chosen))
             name = P.name_of(value) if value.names or value.expr.label != "NULL" else "null"
-            items.append(Item(expr if empty is None else resolver.call("coalesce", expr, empty), [name + f"_{P.name_of(each)}" * (len(aggregates) > 1)]))
+            items.append(
+                Item(
+                    expr if empty is None else resolver.call("coalesce", expr, empty),
+                    [name + f"_{P.name_of(each)}" * (len(aggregates) > 1)],
+                )
+            )
     return P.grouped(resolver, frame, keys, items)
 
 
-def unpivot(resolver: Resolver, frame: Frame, ids: Sequence[Item], values: Sequence[Item], names: Sequence[str]) -> Frame:
+def unpivot(
+    resolver: Resolver, frame: Frame, ids: Sequence[Item], values: Sequence[Item], names: Sequence[str]
+) -> Frame:
     kinds = [item.expr.type for item in values]
     if not values or (kind := D.widest(kinds, True)) is None or D.STRING in kinds and kind != D.STRING:
         raise analysis_error("UNPIVOT_VALUE_DATA_TYPE_MISMATCH", "The columns to unpivot must have a type in common.")
@@ -65,10 +89,16 @@ def sample(resolver: Resolver, frame: Frame, low: float, high: float, seed: int,
     if sorts and small:
         frame = P.sort(resolver, frame, [*map(SortKey, sortable)], whole=False)
     elif sorts and not frame.node.layout.of_input:
-        draw = within.sql("shiftrightunsigned($0, 11) / 9007199254740992D", within.call("xxhash64", literal(seed), *sortable))
+        draw = within.sql(
+            "shiftrightunsigned($0, 11) / 9007199254740992D", within.call("xxhash64", literal(seed), *sortable)
+        )
     if not replaces:
         if not 0 <= low <= high <= 1 + 1e-6:
-            raise error("IllegalArgumentException", "", f"Sampling fraction ({high - low}) must be on interval [0, 1] without replacement")
+            raise error(
+                "IllegalArgumentException",
+                "",
+                f"Sampling fraction ({high - low}) must be on interval [0, 1] without replacement",
+            )
         return P.filtered(resolver, frame, within.sql("$0 >= $1 AND $0 < $2", draw, literal(low), literal(high)))
     # A row comes as often as Poisson's distribution says: the number of its steps that the draw is above.
     steps, total = [], 0.0
@@ -76,12 +106,20 @@ def sample(resolver: Resolver, frame: Frame, low: float, high: float, seed: int,
         total += math.exp(len(steps) * math.log(high) - high - math.lgamma(len(steps) + 1))
         steps.append(literal(total))
     columns = P.columns_of(resolver, frame)
-    columns.exploded(within.sql("explode(filter($0, step -> step <= $1))", within.call("array", *steps, literal(2.0)), columns.of([draw])[0]))
+    columns.exploded(
+        within.sql(
+            "explode(filter($0, step -> step <= $1))", within.call("array", *steps, literal(2.0)), columns.of([draw])[0]
+        )
+    )
     return frame.over(columns.node)
 
 
 def _is_missing(resolver: Resolver, column: Expr) -> Expr:
-    return resolver.sql("$0 IS NULL OR isnan($0)", column) if isinstance(column.type, D.FLOATING) else test("isnull", column)
+    return (
+        resolver.sql("$0 IS NULL OR isnan($0)", column)
+        if isinstance(column.type, D.FLOATING)
+        else test("isnull", column)
+    )
 
 
 def _takes(field: Field, value: Expr) -> bool:
@@ -90,13 +128,21 @@ def _takes(field: Field, value: Expr) -> bool:
 
 
 def _changed(resolver: Resolver, frame: Frame, new: dict[Expr, Expr]) -> Frame:
-    items = [Item(new[f.column], [f.name]) if f.column in new else Item(f.column.but(field=f, given_name=f.name)) for f in frame.fields]
+    items = [
+        Item(new[f.column], [f.name]) if f.column in new else Item(f.column.but(field=f, given_name=f.name))
+        for f in frame.fields
+    ]
     return P.project(resolver, frame, items)
 
 
 def fill_nulls(resolver: Resolver, frame: Frame, fields: Sequence[Field], values: Sequence[Expr]) -> Frame:
     pairs = zip(fields, values) if len(values) > 1 else [(f, values[0]) for f in fields if _takes(f, values[0])]
-    new = {f.column: case(_is_missing(resolver, f.column), resolver.cast(value, f.column.type), f.column).but(nullable=isinstance(f.column.type, T.DecimalType)) for f, value in pairs}
+    new = {
+        f.column: case(_is_missing(resolver, f.column), resolver.cast(value, f.column.type), f.column).but(
+            nullable=isinstance(f.column.type, T.DecimalType)
+        )
+        for f, value in pairs
+    }
     return _changed(resolver, frame, new)
 
 
@@ -104,14 +150,20 @@ def drop_nulls(resolver: Resolver, frame: Frame, fields: Sequence[Field], least:
     present = [test("not", _is_missing(resolver, field.column)) for field in fields]
     if least in (1, len(fields)):
         return P.filtered(resolver, frame, joined("and" if least == len(fields) else "or", present))
-    return P.filtered(resolver, frame, resolver.sql(f"size(filter($0, each -> each)) >= {least}", resolver.call("array", *present)))
+    return P.filtered(
+        resolver, frame, resolver.sql(f"size(filter($0, each -> each)) >= {least}", resolver.call("array", *present))
+    )
 
 
 def replace(resolver: Resolver, frame: Frame, fields: Sequence[Field], pairs: Sequence[tuple[Expr, Expr]]) -> Frame:
     new = {}
     for field in fields:
         if pairs and _takes(field, pairs[0][0]):
-            branches = [part for old, by in pairs for part in (resolver.call("=", field.column, old), resolver.cast(by, field.column.type))]
+            branches = [
+                part
+                for old, by in pairs
+                for part in (resolver.call("=", field.column, old), resolver.cast(by, field.column.type))
+            ]
             new[field.column] = case(*branches, field.column)
     return _changed(resolver, frame, new)
 
@@ -129,9 +181,16 @@ def summary(resolver: Resolver, frame: Frame, fields: Sequence[Field], statistic
 
     names = ["summary", *(field.name for field in fields)]
     rows = [[literal(name), *(statistic(name, field.column) for field in fields)] for name in statistics]
-    values = P.grouped(resolver, frame, [], [Item(value, ["value"]) for row in rows for value in row] + [Item(resolver.sql("count(*)"), ["rows"])])
+    values = P.grouped(
+        resolver,
+        frame,
+        [],
+        [Item(value, ["value"]) for row in rows for value in row] + [Item(resolver.sql("count(*)"), ["rows"])],
+    )
     parts: Any = iter(values.columns)
-    structs = [struct_of([f"c{at}" for at in range(len(row))], [next(parts).but(nullable=True) for _ in row]) for row in rows]
+    structs = [
+        struct_of([f"c{at}" for at in range(len(row))], [next(parts).but(nullable=True) for _ in row]) for row in rows
+    ]
     return P.project(resolver, values, [Item(resolver.call("inline", resolver.call("array", *structs)), names)])
 
 

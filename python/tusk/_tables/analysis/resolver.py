@@ -19,7 +19,19 @@ from tusk._tables.functions.casts import with_implicit_casts
 from tusk._tables.functions.labels import call_label
 from tusk._tables.functions.registry import FUNCTIONS, Call
 from tusk._tables.plan import data_types as D
-from tusk._tables.plan.expressions import Expr, PythonFunction, SortKey, aggregate, call, case, field_of, literal, new_number, test, window
+from tusk._tables.plan.expressions import (
+    Expr,
+    PythonFunction,
+    SortKey,
+    aggregate,
+    call,
+    case,
+    field_of,
+    literal,
+    new_number,
+    test,
+    window,
+)
 from tusk._tables.syntax import tree
 from tusk._tables.syntax.tree import Function, Name, Syntax
 
@@ -33,7 +45,12 @@ _SELF_LABELLED = {"typed-literal", "array-literal", "window"}
 class Resolver:
     """`plan_subquery` makes a Frame of a subquery, given the scope around it."""
 
-    def __init__(self, scope: Scope, plan_subquery: Callable[[Any, Scope], Frame] | None = None, parameters: Mapping[Any, Syntax] | None = None):
+    def __init__(
+        self,
+        scope: Scope,
+        plan_subquery: Callable[[Any, Scope], Frame] | None = None,
+        parameters: Mapping[Any, Syntax] | None = None,
+    ):
         self.scope, self.session, self.plan_subquery = scope, scope.session, plan_subquery
         self.parameters = parameters or {}
         self.windows: Mapping[str, tree.Window] = {}
@@ -94,8 +111,12 @@ class Resolver:
             elif not (fields := self.scope.starred(item.value)) and item.value.parts:
                 struct = self.resolve(Syntax("name", item.value))
                 if not isinstance(struct.type, T.StructType):
-                    raise analysis_error("CANNOT_RESOLVE_STAR_EXPAND", f"{quoted(*item.value.parts)} is no table or struct.")
-                found += [tree.alias(tree.resolved(field_of(struct, at)), name) for at, name in enumerate(struct.type.names)]
+                    raise analysis_error(
+                        "CANNOT_RESOLVE_STAR_EXPAND", f"{quoted(*item.value.parts)} is no table or struct."
+                    )
+                found += [
+                    tree.alias(tree.resolved(field_of(struct, at)), name) for at, name in enumerate(struct.type.names)
+                ]
             left_out = [self.scope.field(each.value).column for each in item.args]
             found += [tree.resolved(_named(field, field.name)) for field in fields if field.column not in left_out]
         return found
@@ -103,14 +124,22 @@ class Resolver:
     def lambda_of(self, body: Any, *kinds: T.DataType) -> Expr:
         variables = tuple(Expr("variable", new_number(), (), kind, label="namedlambdavariable()") for kind in kinds)
         found = body(*variables)
-        return Expr("lambda", variables, [found], found.type, label=f"lambdafunction({found.label}{', namedlambdavariable()' * len(kinds)})")
+        return Expr(
+            "lambda",
+            variables,
+            [found],
+            found.type,
+            label=f"lambdafunction({found.label}{', namedlambdavariable()' * len(kinds)})",
+        )
 
     def _resolved(self, item: Syntax) -> Expr:
         return item.value
 
     def _parameter(self, item: Syntax) -> Expr:
         if item.value not in self.parameters:
-            raise analysis_error("UNBOUND_SQL_PARAMETER", f"The parameter {item.value} has no value: give one in `args`.")
+            raise analysis_error(
+                "UNBOUND_SQL_PARAMETER", f"The parameter {item.value} has no value: give one in `args`."
+            )
         return self.resolve(self.parameters[item.value])
 
     def _name(self, item: Syntax) -> Expr:
@@ -135,7 +164,10 @@ class Resolver:
         if isinstance(kind, T.StructType):
             places = [at for at, name in enumerate(kind.names) if self.scope.equal([name], [str(key.value)])]
             if not places:
-                raise analysis_error("FIELD_NOT_FOUND", f"No such struct field {quoted(key.label)} in {', '.join(map(quoted, kind.names))}.")
+                raise analysis_error(
+                    "FIELD_NOT_FOUND",
+                    f"No such struct field {quoted(key.label)} in {', '.join(map(quoted, kind.names))}.",
+                )
             found, label = field_of(holder, places[0]), f"{holder.label}.{key.value}"
         elif isinstance(kind, T.ArrayType) and key.type == D.STRING and isinstance(kind.elementType, T.StructType):
             found, label = self.sql("transform($0, each -> each[$1])", holder, key), f"{holder.label}.{key.value}"
@@ -144,7 +176,9 @@ class Resolver:
         elif isinstance(kind, T.MapType):
             found = self.call("try_element_at", holder, key)
         else:
-            raise analysis_error("INVALID_EXTRACT_BASE_FIELD_TYPE", f'"{holder.label}" is a {D.sql_name(kind)}, and has no parts.')
+            raise analysis_error(
+                "INVALID_EXTRACT_BASE_FIELD_TYPE", f'"{holder.label}" is a {D.sql_name(kind)}, and has no parts.'
+            )
         return _fresh(found, label)
 
     def _update(self, item: Syntax) -> Expr:
@@ -158,12 +192,17 @@ class Resolver:
             return case(test("isnotnull", struct), functions.collections.struct_of(list(fields), list(fields.values())))
 
         struct, *value = map(self.resolve, item.args)
-        return _fresh(updated(struct, item.value), f"update_fields({struct.label}, {f'WithField({value[0].label})' if value else 'dropfield()'})")
+        return _fresh(
+            updated(struct, item.value),
+            f"update_fields({struct.label}, {f'WithField({value[0].label})' if value else 'dropfield()'})",
+        )
 
     def _cast(self, item: Syntax) -> Expr:
         (kind, or_null), value = item.value, self.resolve(item.args[0])
         label = f"{'TRY_' * or_null}CAST({value.label} AS {D.sql_name(kind)})"
-        return _fresh(self.cast(value, kind, or_null), label).but(cast_of=getattr(value, "given_name", "") or getattr(value, "cast_of", ""))
+        return _fresh(self.cast(value, kind, or_null), label).but(
+            cast_of=getattr(value, "given_name", "") or getattr(value, "cast_of", "")
+        )
 
     def _alias(self, item: Syntax) -> Expr:
         found, name = self.resolve(item.args[0]), item.value[0][0]
@@ -195,8 +234,13 @@ class Resolver:
         kind = proto_schema_to_pyspark_data_type(message.python_udf.output_type)
         if any(D.contains(each, T.UserDefinedType) for each in [kind, *(arg.type for arg in args)]):
             raise refusal("A UDF of a user-defined type")
-        function = PythonFunction(message.SerializeToString(), tuple(each.value for each in items if each.kind == "keyword"))
-        label = f"{message.function_name}({', '.join(arg.label for arg in args)})"
+        function = PythonFunction(
+            message.SerializeToString(), tuple(each.value for each in items if each.kind == "keyword")
+        )
+        texts = [
+            f"{each.value} => {arg.label}" if each.kind == "keyword" else arg.label for each, arg in zip(items, args)
+        ]
+        label = f"{message.function_name}({', '.join(texts)})"
         if message.python_udf.eval_type in _AGGREGATE_UDFS:
             return Expr("aggregate", function, args, kind, label=label)
         return Expr("python" if message.deterministic else "volatile", function, args, kind, label=label)
@@ -235,17 +279,29 @@ class Resolver:
         spec = self.windows.get(item.value.lower()) if isinstance(item.value, str) else item.value
         if spec is None:
             raise analysis_error("MISSING_WINDOW_SPECIFICATION", f"The window {item.value} is not defined.")
-        function, keys, order = self.resolve(item.args[0]), [*map(self.resolve, spec.keys)], [*map(self.sort_key, spec.order)]
+        function, keys, order = (
+            self.resolve(item.args[0]),
+            [*map(self.resolve, spec.keys)],
+            [*map(self.sort_key, spec.order)],
+        )
         ranks = "ranking" in function.kinds and not function.label.startswith("nth_value")
         if ranks and not order:
-            raise analysis_error("", f"Window function {function.label} requires window to be ordered, please add ORDER BY clause.")
-        rows, *ends = spec.frame or (ranks and "cume_dist" not in function.label or not order, None, 0 if order else None)
+            raise analysis_error(
+                "", f"Window function {function.label} requires window to be ordered, please add ORDER BY clause."
+            )
+        rows, *ends = spec.frame or (
+            ranks and "cume_dist" not in function.label or not order,
+            None,
+            0 if order else None,
+        )
         ends = [self.resolve(end) if isinstance(end, Syntax) else end for end in ends]
         if offset := re.match(r"(lag|lead)\(", function.label):
             ends = [literal(next(function.parts("ranking")).args[1].value * (-1 if offset[1] == "lag" else 1))] * 2
         frame = None if ranks else (rows, *(self._bound(end, None if rows else order[0].expr.type) for end in ends))
         sorted_keys = [key for key in order if not key.expr.is_constant] or order[:1]
-        found = function.rewritten(lambda part: window(part, keys, sorted_keys, frame) if part.kind in ("aggregate", "ranking") else None)
+        found = function.rewritten(
+            lambda part: window(part, keys, sorted_keys, frame) if part.kind in ("aggregate", "ranking") else None
+        )
         if "window" not in found.kinds:
             raise analysis_error("UNSUPPORTED_EXPR_FOR_WINDOW", f'"{function.label}" is no function for a window.')
         return _fresh(found, f"{function.label} OVER ({_window_label(keys, order, rows, ends)})")
@@ -288,16 +344,31 @@ def only_where(expr: Expr, condition: Expr) -> Expr:
             if not part.args[1].value:
                 boxed = case(condition, call("array", T.ArrayType(part.type), part.args[0]))
                 return call("get", part.type, aggregate(part.value[0], boxed.type, boxed, literal(True)), literal(0))
-        return part.with_args([arg if at and arg.is_constant else case(condition, arg) for at, arg in enumerate(part.args)])
+        return part.with_args(
+            [arg if at and arg.is_constant else case(condition, arg) for at, arg in enumerate(part.args)]
+        )
 
     return expr.rewritten(rule)
 
 
 def _window_label(keys: Sequence[Expr], order: Sequence[SortKey], rows: bool, ends: Sequence[Any]) -> str:
     def end_label(end: Any, unbounded: str) -> str:
-        return re.sub(r"^\(- (.*)\) FOLLOWING", r"\1 PRECEDING", f"{end.label} FOLLOWING") if isinstance(end, Expr) else "CURRENT ROW" if end == 0 else f"UNBOUNDED {unbounded}"
+        return (
+            re.sub(r"^\(- (.*)\) FOLLOWING", r"\1 PRECEDING", f"{end.label} FOLLOWING")
+            if isinstance(end, Expr)
+            else "CURRENT ROW"
+            if end == 0
+            else f"UNBOUNDED {unbounded}"
+        )
 
-    sorts = [f"{key.expr.label} {'ASC' if key.ascending else 'DESC'} NULLS {'FIRST' if key.nulls_first else 'LAST'}" for key in order]
-    parts = [f"PARTITION BY {', '.join(key.label for key in keys)}"] * bool(keys) + [f"ORDER BY {', '.join(sorts)}"] * bool(sorts)
-    frame = f"{'ROWS' if rows else 'RANGE'} BETWEEN {end_label(ends[0], 'PRECEDING')} AND {end_label(ends[1], 'FOLLOWING')}"
+    sorts = [
+        f"{key.expr.label} {'ASC' if key.ascending else 'DESC'} NULLS {'FIRST' if key.nulls_first else 'LAST'}"
+        for key in order
+    ]
+    parts = [f"PARTITION BY {', '.join(key.label for key in keys)}"] * bool(keys) + [
+        f"ORDER BY {', '.join(sorts)}"
+    ] * bool(sorts)
+    frame = (
+        f"{'ROWS' if rows else 'RANGE'} BETWEEN {end_label(ends[0], 'PRECEDING')} AND {end_label(ends[1], 'FOLLOWING')}"
+    )
     return " ".join([*parts, frame])

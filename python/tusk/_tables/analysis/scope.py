@@ -76,7 +76,10 @@ class Scope:
         if not fields:
             return analysis_error("UNRESOLVED_COLUMN.WITHOUT_SUGGESTION", f"{text} SQLSTATE: 42703")
         choices = ", ".join(quoted(field.name) for field in fields[:5])
-        return analysis_error("UNRESOLVED_COLUMN.WITH_SUGGESTION", f"{text} Did you mean one of the following? [{choices}]. SQLSTATE: 42703")
+        return analysis_error(
+            "UNRESOLVED_COLUMN.WITH_SUGGESTION",
+            f"{text} Did you mean one of the following? [{choices}]. SQLSTATE: 42703",
+        )
 
     def field(self, name: Name) -> Field:
         if (found := self.find(name)) is None or found[1] < len(name.parts):

@@ -25,7 +25,11 @@ def _has_rows(frame: Frame, condition: Expr) -> Expr:
         return _exists(node)
     count = aggregate("count", LONG, literal(1))
     column = column_for(count)
-    return test(">", Expr("subquery", ("scalar", nodes.Aggregate(node, [], [(column, count)]), column), (), LONG), literal(0, LONG))
+    return test(
+        ">",
+        Expr("subquery", ("scalar", nodes.Aggregate(node, [], [(column, count)]), column), (), LONG),
+        literal(0, LONG),
+    )
 
 
 def subquery(resolver: Resolver, kind: str, plan: Callable[[], Frame], values: Sequence[Expr]) -> Expr:
@@ -37,7 +41,9 @@ def subquery(resolver: Resolver, kind: str, plan: Callable[[], Frame], values: S
         text = f"The subquery has {len(frame.fields)} columns, and {max(len(values), 1)} are needed."
         raise analysis_error("INVALID_SUBQUERY_EXPRESSION", text)
     if kind == "scalar":
-        return Expr("subquery", (kind, frame.node, frame.columns[0]), (), frame.columns[0].type, label="scalarsubquery()")
+        return Expr(
+            "subquery", (kind, frame.node, frame.columns[0]), (), frame.columns[0].type, label="scalarsubquery()"
+        )
 
     def equal(frame: Frame) -> Expr:
         return joined("and", [resolver.call("=", value, column) for value, column in zip(values, frame.columns)])
@@ -50,7 +56,9 @@ def subquery(resolver: Resolver, kind: str, plan: Callable[[], Frame], values: S
         any_row = test("and", test("isnull", values[0]), _has_rows(plan(), literal(True)))
         unknown = test("or", _has_rows(other, test("isnull", other.columns[0])), any_row)
     label = f"({values[0].label} IN (listquery()))"
-    return test("or", found, test("and", unknown, literal(None, BOOLEAN))).but(label=label, when_true=found, when_false=test("and", test("not", found), test("not", unknown)))
+    return test("or", found, test("and", unknown, literal(None, BOOLEAN))).but(
+        label=label, when_true=found, when_false=test("and", test("not", found), test("not", unknown))
+    )
 
 
 def simplified(condition: Expr) -> Expr:

@@ -18,7 +18,9 @@ from tusk._tables.syntax.query_parser import parse_name
 from tusk.storagelevel import StorageLevel
 
 _DATABASES = "name string, catalog string, description string, locationUri string"
-_TABLES = "name string, catalog string, namespace array<string>, description string, tableType string, isTemporary boolean"
+_TABLES = (
+    "name string, catalog string, namespace array<string>, description string, tableType string, isTemporary boolean"
+)
 _COLUMNS = (
     "name string, description string, dataType string, nullable boolean, "
     "isPartition boolean, isBucket boolean, isCluster boolean"
@@ -33,9 +35,7 @@ def answer(session: Any, message: Any) -> Frame:
         raise refusal(f"spark.catalog.{first}{''.join(map(str.title, others))}")
     result = getattr(call, kind)()
     if isinstance(result, (bool, str)):
-        return session.local_frame(
-            [(result,)], "value boolean" if isinstance(result, bool) else "value string"
-        )
+        return session.local_frame([(result,)], "value boolean" if isinstance(result, bool) else "value string")
     return session.local_frame([], StructType()) if result is None else result
 
 
@@ -60,10 +60,7 @@ class _Call:
         return self._request.pattern if self._request.HasField("pattern") else None
 
     def _databases(self, databases: list[Database]) -> Frame:
-        rows = [
-            (d.name, CATALOG, d.comment, shown(self._catalog.store.folder(d)))
-            for d in databases
-        ]
+        rows = [(d.name, CATALOG, d.comment, shown(self._catalog.store.folder(d))) for d in databases]
         return self._session.local_frame(rows, _DATABASES)
 
     def _tables(self, tables: list[Table]) -> Frame:
@@ -96,21 +93,14 @@ class _Call:
         self._catalog.current = self._catalog.database(*self._database).name
 
     def list_databases(self) -> Frame:
-        names = [
-            name
-            for name in self._catalog.store.database_names()
-            if matches(name, self._pattern)
-        ]
+        names = [name for name in self._catalog.store.database_names() if matches(name, self._pattern)]
         return self._databases([self._catalog.database(name) for name in names])
 
     def get_database(self) -> Frame:
         return self._databases([self._catalog.database(*self._database)])
 
     def database_exists(self) -> bool:
-        return (
-            self._catalog.store.database(self._catalog.database_name(self._database))
-            is not None
-        )
+        return self._catalog.store.database(self._catalog.database_name(self._database)) is not None
 
     def create_database(self) -> None:
         properties = dict(self._request.properties)
@@ -120,29 +110,19 @@ class _Call:
         self._catalog.create_database(database, self._request.if_not_exists)
 
     def drop_database(self) -> None:
-        self._catalog.drop_database(
-            self._database, self._request.if_exists, self._request.cascade
-        )
+        self._catalog.drop_database(self._database, self._request.if_exists, self._request.cascade)
 
     def list_tables(self) -> Frame:
         return self._tables(listed_tables(self._catalog, self._database, self._pattern))
 
     def list_views(self) -> Frame:
-        return self._tables(
-            [
-                t
-                for t in listed_tables(self._catalog, self._database, self._pattern)
-                if not t.format
-            ]
-        )
+        return self._tables([t for t in listed_tables(self._catalog, self._database, self._pattern) if not t.format])
 
     def get_table(self) -> Frame:
         return self._tables([self._catalog.described(self._name)])
 
     def table_exists(self) -> bool:
-        return bool(
-            self._catalog.temporary(self._name) or self._catalog.find(self._name)
-        )
+        return bool(self._catalog.temporary(self._name) or self._catalog.find(self._name))
 
     def list_columns(self) -> Frame:
         table = self._catalog.described(self._name)
@@ -155,12 +135,8 @@ class _Call:
         return self._session.local_frame(rows, _COLUMNS)
 
     def list_partitions(self) -> Frame:
-        paths = partitions.partition_paths(
-            self._catalog, self._catalog.table(self._name, "SHOW PARTITIONS"), {}
-        )
-        return self._session.local_frame(
-            [(path,) for path in paths], "partition string"
-        )
+        paths = partitions.partition_paths(self._catalog, self._catalog.table(self._name, "SHOW PARTITIONS"), {})
+        return self._session.local_frame([(path,) for path in paths], "partition string")
 
     def get_table_properties(self) -> Frame:
         pairs = sorted(self._catalog.described(self._name).properties.items())
@@ -184,9 +160,7 @@ class _Call:
         self._catalog.drop(self._name, False, self._request.if_exists)
 
     def drop_view(self) -> None:
-        self._catalog.drop(
-            parse_name(self._request.view_name), True, self._request.if_exists
-        )
+        self._catalog.drop(parse_name(self._request.view_name), True, self._request.if_exists)
 
     def drop_temp_view(self) -> bool:
         return self._catalog.drop_view((self._request.view_name,))
@@ -195,9 +169,7 @@ class _Call:
         return self._catalog.drop_view((GLOBAL, self._request.view_name))
 
     def truncate_table(self) -> None:
-        partitions.truncate(
-            self._catalog, self._catalog.table(self._name, "TRUNCATE TABLE"), {}
-        )
+        partitions.truncate(self._catalog, self._catalog.table(self._name, "TRUNCATE TABLE"), {})
 
     def is_cached(self) -> bool:
         return self._session.caches.level(self._catalog.frame(self._name)) is not None
@@ -224,9 +196,7 @@ class _Call:
         self._catalog.refresh(self._name)
 
     def recover_partitions(self) -> None:
-        self._session.caches.refresh(
-            self._catalog.location(self._catalog.table(self._name, "recoverPartitions"))
-        )
+        self._session.caches.refresh(self._catalog.location(self._catalog.table(self._name, "recoverPartitions")))
 
     def refresh_by_path(self) -> None:
         self._session.caches.refresh(self._session.uri(self._request.path))

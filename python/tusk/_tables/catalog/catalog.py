@@ -22,9 +22,7 @@ from tusk._tables.syntax.query_parser import QueryParser
 Parts = tuple[str, ...]
 CATALOG, GLOBAL = "spark_catalog", "global_temp"
 FORMATS = ("csv", "json", "text", "parquet", "orc", "avro")
-_global_views: weakref.WeakKeyDictionary[Any, dict[str, View]] = (
-    weakref.WeakKeyDictionary()
-)
+_global_views: weakref.WeakKeyDictionary[Any, dict[str, View]] = weakref.WeakKeyDictionary()
 
 
 def matches(name: str, pattern: str | None) -> bool:
@@ -40,9 +38,7 @@ def matches(name: str, pattern: str | None) -> bool:
 
 def not_found(parts: Parts) -> Exception:
     text = "cannot be found. Verify the spelling and correctness of the schema and catalog."
-    return analysis_error(
-        "TABLE_OR_VIEW_NOT_FOUND", f"The table or view {quoted(*parts)} {text}"
-    )
+    return analysis_error("TABLE_OR_VIEW_NOT_FOUND", f"The table or view {quoted(*parts)} {text}")
 
 
 def _exists(table: Table) -> Exception:
@@ -85,25 +81,15 @@ class Catalog:
         if len(parts) == 2 and parts[0].lower() == CATALOG:
             parts = parts[1:]
         if len(parts) > 1:
-            text = (
-                f"{CATALOG} requires a single-part namespace, but got {quoted(*parts)}."
-            )
+            text = f"{CATALOG} requires a single-part namespace, but got {quoted(*parts)}."
             raise analysis_error("REQUIRES_SINGLE_PART_NAMESPACE", text)
-        return (
-            parts[0].lower()
-            if parts
-            else self._open_views[-1].database
-            if self._open_views
-            else self.current
-        )
+        return parts[0].lower() if parts else self._open_views[-1].database if self._open_views else self.current
 
     def database(self, *parts: str) -> Database:
         name = self.database_name(parts)
         if found := self.store.database(name):
             return found
-        raise analysis_error(
-            "SCHEMA_NOT_FOUND", f"The schema {quoted(CATALOG, name)} cannot be found."
-        )
+        raise analysis_error("SCHEMA_NOT_FOUND", f"The schema {quoted(CATALOG, name)} cannot be found.")
 
     def new_table(self, parts: Parts) -> Table:
         check_name(parts[-1])
@@ -114,13 +100,7 @@ class Catalog:
 
     def views_for(self, parts: Parts) -> dict[str, View]:
         """Returns the temporary views among which this name would be."""
-        return (
-            self.views
-            if len(parts) == 1
-            else self.global_views
-            if parts[0].lower() == GLOBAL
-            else {}
-        )
+        return self.views if len(parts) == 1 else self.global_views if parts[0].lower() == GLOBAL else {}
 
     def temporary(self, parts: Parts) -> View | None:
         return self.views_for(parts).get(self.session.settings.fold(parts[-1]))
@@ -144,10 +124,7 @@ class Catalog:
         raise not_found(parts)
 
     def location(self, table: Table) -> str:
-        return (
-            table.location
-            or f"{self.store.folder(self.database(table.database))}/{table.name}"
-        )
+        return table.location or f"{self.store.folder(self.database(table.database))}/{table.name}"
 
     def frame(self, parts: Parts) -> Frame:
         outer = self._open_views[-1] if self._open_views else None
@@ -156,14 +133,10 @@ class Catalog:
             view = self._stored_view(table)
         if view is None:
             if len(parts) == 2 and parts[0].lower() in FORMATS:
-                return self.session.read(
-                    parts[0].lower(), [self.session.uri(parts[1])], {}, None
-                )
+                return self.session.read(parts[0].lower(), [self.session.uri(parts[1])], {}, None)
             raise not_found(parts)
         if any(view is each for each in self._open_views):
-            raise analysis_error(
-                "RECURSIVE_VIEW", f"Recursive view {quoted(*parts)} detected."
-            )
+            raise analysis_error("RECURSIVE_VIEW", f"Recursive view {quoted(*parts)} detected.")
         frame = self.planned(view)
         if outer:
             outer.used.append((parts, frame))
@@ -173,10 +146,7 @@ class Catalog:
         self._open_views.append(view)
         try:
             frame = view.frame
-            if view.plan and (
-                frame is None
-                or any(self.frame(name) is not old for name, old in list(view.used))
-            ):
+            if view.plan and (frame is None or any(self.frame(name) is not old for name, old in list(view.used))):
                 view.frame, view.used = None, []
                 frame = view.frame = view.plan()
             view.used = list(dict(view.used).items())
@@ -186,9 +156,7 @@ class Catalog:
             self._open_views.pop()
 
     def last_frame(self, table: Table) -> Frame | None:
-        return (
-            self._stored[table.parts][1].frame if table.parts in self._stored else None
-        )
+        return self._stored[table.parts][1].frame if table.parts in self._stored else None
 
     def _stored_view(self, table: Table) -> View:
         def plan() -> Frame:
@@ -206,16 +174,11 @@ class Catalog:
                 )
                 return frame.aliased(*table.parts)
             frame = self.session.plan_query(QueryParser(table.query).query())
-            if (
-                frame.names != table.query_columns
-            ):  # A star stands for the columns that it had at first.
+            if frame.names != table.query_columns:  # A star stands for the columns that it had at first.
                 if any(frame.names.count(name) != 1 for name in table.query_columns):
                     text = f"The columns below the view {quoted(*table.parts)} have changed. Create it anew."
                     raise analysis_error("INCOMPATIBLE_VIEW_SCHEMA_CHANGE", text)
-                frame = frame.showing(
-                    frame.fields[frame.names.index(name)]
-                    for name in table.query_columns
-                )
+                frame = frame.showing(frame.fields[frame.names.index(name)] for name in table.query_columns)
             if [field.dataType.simpleString() for field in frame.schema] != [
                 field.dataType.simpleString() for field in table.schema
             ]:
@@ -229,17 +192,13 @@ class Catalog:
             )
         return self._stored[table.parts][1]
 
-    def create_view(
-        self, name: str, frame: Frame, is_global: bool, replace: bool
-    ) -> None:
+    def create_view(self, name: str, frame: Frame, is_global: bool, replace: bool) -> None:
         parser = QueryParser(name)
         try:
             parts = parser.dotted_name()
             parser.end()
         except AnalysisException:
-            raise analysis_error(
-                "INVALID_VIEW_NAME", f"Invalid view name: {name}."
-            ) from None
+            raise analysis_error("INVALID_VIEW_NAME", f"Invalid view name: {name}.") from None
         self.add_view(
             parts,
             View(frame.aliased(*[GLOBAL] * is_global, parts[-1])),
@@ -247,9 +206,7 @@ class Catalog:
             replace,
         )
 
-    def add_view(
-        self, parts: Parts, view: View, is_global: bool, replace: bool
-    ) -> None:
+    def add_view(self, parts: Parts, view: View, is_global: bool, replace: bool) -> None:
         if len(parts) > 1:
             text = f"A temporary view has a single-part name, but got {quoted(*parts)}."
             raise analysis_error("TEMP_VIEW_NAME_TOO_MANY_NAME_PARTS", text)
@@ -279,9 +236,7 @@ class Catalog:
 
     def create_database(self, database: Database, if_missing: bool) -> None:
         if database.name == GLOBAL:
-            raise analysis_error(
-                "RESERVED_DATABASE_NAME", f"{GLOBAL} is a system preserved database."
-            )
+            raise analysis_error("RESERVED_DATABASE_NAME", f"{GLOBAL} is a system preserved database.")
         try:
             if self.store.database(database.name):
                 raise FileExistsError
@@ -307,9 +262,7 @@ class Catalog:
         for table in tables:
             self._remove(table)
         self.store.remove(database.name)
-        if not database.location and not file_systems.children(
-            self.store.folder(database)
-        ):
+        if not database.location and not file_systems.children(self.store.folder(database)):
             file_systems.delete(self.store.folder(database), recursive=False)
 
     def drop(self, parts: Parts, is_view: bool, if_exists: bool) -> None:
@@ -364,9 +317,7 @@ class Catalog:
                 )
 
     def format_of(self, name: str | None) -> str:
-        name = (
-            name or self.session.settings.get("spark.sql.sources.default") or "parquet"
-        ).lower()
+        name = (name or self.session.settings.get("spark.sql.sources.default") or "parquet").lower()
         if name not in FORMATS:
             raise refusal(f"A table in the format {name}")
         return name
@@ -379,14 +330,10 @@ class Catalog:
                     "UNABLE_TO_INFER_SCHEMA",
                     f"Name the columns of {quoted(*table.parts)}.",
                 )
-            table.schema = self.session.read(
-                table.format, [table.location], table.options, None
-            ).schema
+            table.schema = self.session.read(table.format, [table.location], table.options, None).schema
             from tusk._tables.files.listing import list_files
 
-            table.partition_by = list(
-                list_files([table.location], table.options).partition_schema.names
-            )
+            table.partition_by = list(list_files([table.location], table.options).partition_schema.names)
         self.check_distinct(table.schema.names)
         self.check_distinct(table.partition_by)
         table.partition_by = keys = self.column_names(table, table.partition_by)
@@ -400,14 +347,10 @@ class Catalog:
                 table.buckets[0],
                 *(self.column_names(table, names) for names in table.buckets[1:]),
             ]
-        fields = [field for field in table.schema if field.name not in keys] + [
-            table.schema[key] for key in keys
-        ]
+        fields = [field for field in table.schema if field.name not in keys] + [table.schema[key] for key in keys]
         table.schema = StructType(fields).toNullable()
 
-    def create_table(
-        self, table: Table, rows: Frame | None = None, mode: str = "error"
-    ) -> None:
+    def create_table(self, table: Table, rows: Frame | None = None, mode: str = "error") -> None:
         """The rows of a managed table are written aside first, so a failure leaves no table and no folder."""
         old = self.find(table.parts)
         if old and mode == "ignore":
@@ -415,25 +358,17 @@ class Catalog:
         if old and (mode == "error" or old.query):
             raise _exists(table)
         if rows is not None:
-            table.schema = StructType(
-                [StructField(f.name, f.dataType, True, f.metadata) for f in rows.schema]
-            )
+            table.schema = StructType([StructField(f.name, f.dataType, True, f.metadata) for f in rows.schema])
         self.complete(table)
         folder = self.location(table)
-        must_be_empty = (
-            not (old and self.location(old) == folder) and not table.location
-        )
-        if (
-            must_be_empty or rows is not None and mode != "overwrite"
-        ) and file_systems.children(folder):
+        must_be_empty = not (old and self.location(old) == folder) and not table.location
+        if (must_be_empty or rows is not None and mode != "overwrite") and file_systems.children(folder):
             text = f"Cannot create {quoted(*table.parts)}, as its location {folder} already exists. Remove it first."
             raise analysis_error("LOCATION_ALREADY_EXISTS", text)
         aside = f"{file_systems.parent(folder)}/.new-{uuid.uuid4().hex}"
         try:
             if rows is not None:
-                rows = rows.showing(
-                    rows.fields[rows.names.index(name)] for name in table.schema.names
-                )
+                rows = rows.showing(rows.fields[rows.names.index(name)] for name in table.schema.names)
                 self._write(
                     table,
                     rows,
@@ -494,11 +429,7 @@ class Catalog:
         path = table.options.pop("path", None) or path
         table.is_hive = (format or "").lower() == "hive"
         table.format = "hive-text" if table.is_hive else self.format_of(format)
-        if (
-            table.is_hive
-            and (stored := table.options.pop("fileformat", "textfile").lower())
-            != "textfile"
-        ):
+        if table.is_hive and (stored := table.options.pop("fileformat", "textfile").lower()) != "textfile":
             table.format = self.format_of(stored)
         table.location, table.partition_by, table.buckets = (
             path and self.session.uri(path),
@@ -513,8 +444,7 @@ class Catalog:
             ("partitioning", self.column_names(old, partition_by), old.partition_by),
             (
                 "bucketing",
-                buckets
-                and [buckets[0], *(self.column_names(old, n) for n in buckets[1:])],
+                buckets and [buckets[0], *(self.column_names(old, n) for n in buckets[1:])],
                 old.buckets,
             ),
             ("location", table.location, self.location(old)),
@@ -530,9 +460,7 @@ class Catalog:
     def insert_into(self, parts: Parts, frame: Frame, overwrite: bool) -> None:
         self.insert(self.table(parts, "INSERT"), frame, overwrite)
 
-    def partition(
-        self, table: Table, given: dict[str, str | None]
-    ) -> dict[str, str | None]:
+    def partition(self, table: Table, given: dict[str, str | None]) -> dict[str, str | None]:
         """Returns a PARTITION clause with the table's spelling of the names."""
         fold = self.session.settings.fold
         known = {fold(name): name for name in table.partition_by}
@@ -556,19 +484,9 @@ class Catalog:
                 "",
                 f"Partition columns with values must come first in {table.partition_by}.",
             )
-        setting = (
-            self.session.settings.get("spark.sql.sources.partitionOverwriteMode")
-            or "static"
-        )
-        is_dynamic = (
-            table.is_hive
-            or table.options.get("partitionoverwritemode", setting).lower() == "dynamic"
-        )
-        mode = (
-            "dynamic"
-            if is_dynamic and len(fixed) < len(table.partition_by)
-            else "overwrite"
-        )
+        setting = self.session.settings.get("spark.sql.sources.partitionOverwriteMode") or "static"
+        is_dynamic = table.is_hive or table.options.get("partitionoverwritemode", setting).lower() == "dynamic"
+        mode = "dynamic" if is_dynamic and len(fixed) < len(table.partition_by) else "overwrite"
         rows, folder = (
             self.session.conformed(frame, table.schema, by_name, fixed),
             self.location(table),
@@ -596,9 +514,7 @@ class Catalog:
             return
         old = self.described(parts)
         if len(new_parts) > 1 and self.database_name(new_parts[:-1]) != old.database:
-            raise analysis_error(
-                "", "RENAME TABLE source and destination databases do not match."
-            )
+            raise analysis_error("", "RENAME TABLE source and destination databases do not match.")
         new = dataclasses.replace(old, name=new_parts[-1].lower())
         try:
             self.store.add_table(new)
@@ -609,9 +525,7 @@ class Catalog:
                 file_systems.rename(self.location(old), self.location(new))
             except FileExistsError:
                 self.store.remove(new.database, new.name)
-                raise analysis_error(
-                    "LOCATION_ALREADY_EXISTS", f"{self.location(new)} already exists."
-                ) from None
+                raise analysis_error("LOCATION_ALREADY_EXISTS", f"{self.location(new)} already exists.") from None
         self.store.remove(old.database, old.name)
         self.forget(old)
 

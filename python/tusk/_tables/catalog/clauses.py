@@ -28,11 +28,7 @@ class ClauseParser(QueryParser):
         return self.session.plan_query(query, self.arguments)
 
     def key(self) -> str:
-        return (
-            self.string()
-            if self.peek().kind == "string"
-            else ".".join(self.dotted_name())
-        )
+        return self.string() if self.peek().kind == "string" else ".".join(self.dotted_name())
 
     def properties(self) -> dict[str, str]:
         def pair() -> tuple[str, str]:
@@ -40,9 +36,7 @@ class ClauseParser(QueryParser):
             self.accept("=")
             return (
                 key,
-                self.string()
-                if self.peek().kind == "string"
-                else self.session.constant(self.expression()),
+                self.string() if self.peek().kind == "string" else self.session.constant(self.expression()),
             )
 
         return dict(self.listed(pair))

@@ -78,9 +78,7 @@ class Definitions(ClauseParser):
 
     def _new_database(self, parts: tuple[str, ...], if_missing: bool) -> None:
         database = Database(self.catalog.database_name(parts))
-        while word := self.accept(
-            "COMMENT", "LOCATION", "WITH DBPROPERTIES", "WITH PROPERTIES"
-        ):
+        while word := self.accept("COMMENT", "LOCATION", "WITH DBPROPERTIES", "WITH PROPERTIES"):
             if word == "COMMENT":
                 database.comment = self.string()
             elif word == "LOCATION":
@@ -90,9 +88,7 @@ class Definitions(ClauseParser):
         self.end()
         self.catalog.create_database(database, if_missing)
 
-    def _new_table(
-        self, parts: tuple[str, ...], is_external: bool, if_missing: bool
-    ) -> None:
+    def _new_table(self, parts: tuple[str, ...], is_external: bool, if_missing: bool) -> None:
         table = self.catalog.new_table(parts)
         if self.accept("LIKE"):
             old = self.catalog.described(self.dotted_name())
@@ -113,26 +109,16 @@ class Definitions(ClauseParser):
         table.format = table.format or self.catalog.format_of(None)
         if table.format == "hive-text":
             keys = ("skip.header.line.count", *_DELIMITERS.values())
-            table.options.update(
-                {key: value for key, value in table.properties.items() if key in keys}
-            )
+            table.options.update({key: value for key, value in table.properties.items() if key in keys})
             if table.options.pop("line.delim", "\n") != "\n":
-                raise analysis_error(
-                    "", "LINES TERMINATED BY only supports newline '\\n' right now."
-                )
+                raise analysis_error("", "LINES TERMINATED BY only supports newline '\\n' right now.")
             if "skip.footer.line.count" in table.properties:
                 raise refusal("skip.footer.line.count")
         if path := table.options.pop("path", None):
             table.location = self.session.uri(path)
         if is_external and not table.location:
-            raise analysis_error(
-                "", "CREATE EXTERNAL TABLE must be accompanied by LOCATION."
-            )
-        rows = (
-            self.last_query()
-            if self.accept("AS") or self.sees_query() or self.sees("(")
-            else None
-        )
+            raise analysis_error("", "CREATE EXTERNAL TABLE must be accompanied by LOCATION.")
+        rows = self.last_query() if self.accept("AS") or self.sees_query() or self.sees("(") else None
         self.end()
         if rows is not None and table.schema.fields:
             raise analysis_error(
@@ -153,34 +139,18 @@ class Definitions(ClauseParser):
         if word in ("USING", "STORED AS"):
             name = ".".join(self.dotted_name()).lower()
             table.is_hive = word == "STORED AS" or name == "hive"
-            table.format = (
-                "hive-text"
-                if name in ("hive", "textfile")
-                else self.catalog.format_of(name)
-            )
+            table.format = "hive-text" if name in ("hive", "textfile") else self.catalog.format_of(name)
         elif word == "OPTIONS":
-            table.options.update(
-                {key.lower(): value for key, value in self.properties().items()}
-            )
-            if (
-                table.is_hive
-                and (stored := table.options.pop("fileformat", "textfile").lower())
-                != "textfile"
-            ):
+            table.options.update({key.lower(): value for key, value in self.properties().items()})
+            if table.is_hive and (stored := table.options.pop("fileformat", "textfile").lower()) != "textfile":
                 table.format = self.catalog.format_of(stored)
-            if table.is_hive and (
-                others := sorted(set(table.options) - {"path", *_DELIMITERS.values()})
-            ):
+            if table.is_hive and (others := sorted(set(table.options) - {"path", *_DELIMITERS.values()})):
                 raise refusal(f"The option {others[0]} of a Hive table")
         elif word == "PARTITIONED BY":
             table.partition_by = self.listed(partition_column)
         elif word == "CLUSTERED BY":
             columns = self.listed(self.identifier)
-            order = (
-                self.listed(lambda: (self.identifier(), self.accept("ASC"))[0])
-                if self.accept("SORTED BY")
-                else []
-            )
+            order = self.listed(lambda: (self.identifier(), self.accept("ASC"))[0]) if self.accept("SORTED BY") else []
             self.expect("INTO")
             table.buckets = [self.integer(), columns, order]
             self.expect("BUCKETS")
@@ -216,51 +186,34 @@ class Definitions(ClauseParser):
         if columns and len(columns) != len(frame.fields):
             reason = "TOO_MANY" if len(columns) < len(frame.fields) else "NOT_ENOUGH"
             text = f"The view names {len(columns)} columns, and its query has {len(frame.fields)}."
-            raise analysis_error(
-                f"CREATE_VIEW_COLUMN_ARITY_MISMATCH.{reason}_DATA_COLUMNS", text
-            )
+            raise analysis_error(f"CREATE_VIEW_COLUMN_ARITY_MISMATCH.{reason}_DATA_COLUMNS", text)
         frame = frame.renamed([name for name, _ in columns]) if columns else frame
         self.catalog.check_distinct(frame.names)
         return frame
 
-    def _temporary_view(
-        self, parts: tuple[str, ...], is_global: bool, replace: bool
-    ) -> None:
+    def _temporary_view(self, parts: tuple[str, ...], is_global: bool, replace: bool) -> None:
         qualifier = (*[GLOBAL] * is_global, parts[-1])
-        if (
-            self.sees("USING")
-            or self.sees("(")
-            and self.peek(2).key not in (",", ")", "COMMENT")
-        ):
+        if self.sees("USING") or self.sees("(") and self.peek(2).key not in (",", ")", "COMMENT"):
             schema = StructType(self.listed(self.column)) if self.sees("(") else None
             self.expect("USING")
             source = self.catalog.format_of(".".join(self.dotted_name()))
             options = {
-                key.lower(): value
-                for key, value in (
-                    self.properties() if self.accept("OPTIONS") else {}
-                ).items()
+                key.lower(): value for key, value in (self.properties() if self.accept("OPTIONS") else {}).items()
             }
             self.end()
             uris = [self.session.uri(options.pop("path"))] if "path" in options else []
-            view = View(
-                self.session.read(source, uris, options, schema).aliased(*qualifier)
-            )
+            view = View(self.session.read(source, uris, options, schema).aliased(*qualifier))
         else:
             columns, query = self._view_columns(Table("", parts[-1])), self.query()
             self.end()
 
             def plan() -> Frame:
-                return self._with_names(
-                    self.session.plan_query(query, self.arguments), columns
-                ).aliased(*qualifier)
+                return self._with_names(self.session.plan_query(query, self.arguments), columns).aliased(*qualifier)
 
             view = View(None, plan, self.catalog.current)
         self.catalog.add_view(parts, view, is_global, replace)
 
-    def _stored_view(
-        self, parts: tuple[str, ...], replace: bool, if_missing: bool
-    ) -> None:
+    def _stored_view(self, parts: tuple[str, ...], replace: bool, if_missing: bool) -> None:
         catalog, view = self.catalog, self.catalog.new_table(parts)
         columns, start, query = (
             self._view_columns(view),
@@ -286,29 +239,16 @@ class Definitions(ClauseParser):
                 "EXPECT_VIEW_NOT_TABLE.NO_ALTERNATIVE",
                 f"{quoted(*view.parts)} is not a view.",
             )
-        if (
-            replace
-            and (before := catalog.last_frame(view))
-            and frame.distance_to(before) is not None
-        ):
-            raise analysis_error(
-                "RECURSIVE_VIEW", f"Recursive view {quoted(*view.parts)} detected."
-            )
+        if replace and (before := catalog.last_frame(view)) and frame.distance_to(before) is not None:
+            raise analysis_error("RECURSIVE_VIEW", f"Recursive view {quoted(*view.parts)} detected.")
         comments = {name: {"comment": comment} for name, comment in columns if comment}
         fields = self._with_names(frame, columns).schema
-        view.schema = StructType(
-            [
-                StructField(f.name, f.dataType, f.nullable, comments.get(f.name))
-                for f in fields
-            ]
-        )
+        view.schema = StructType([StructField(f.name, f.dataType, f.nullable, comments.get(f.name)) for f in fields])
         view.query_columns = frame.names
         try:
             catalog.store.add_table(view, replace)
         except FileExistsError:
-            raise analysis_error(
-                "TABLE_OR_VIEW_ALREADY_EXISTS", f"{quoted(*view.parts)} already exists."
-            ) from None
+            raise analysis_error("TABLE_OR_VIEW_ALREADY_EXISTS", f"{quoted(*view.parts)} already exists.") from None
         catalog.forget(view)
 
     def drop(self) -> None:
@@ -316,11 +256,7 @@ class Definitions(ClauseParser):
             raise refusal(f"DROP {word}")
         word = self.expect("TABLE", "VIEW", "DATABASE", "SCHEMA", "NAMESPACE")
         if_exists, parts = bool(self.accept("IF EXISTS")), self.dotted_name()
-        how = (
-            self.accept("PURGE")
-            if word in ("TABLE", "VIEW")
-            else self.accept("CASCADE", "RESTRICT")
-        )
+        how = self.accept("PURGE") if word in ("TABLE", "VIEW") else self.accept("CASCADE", "RESTRICT")
         self.end()
         if word in ("TABLE", "VIEW"):
             self.catalog.drop(parts, word == "VIEW", if_exists)
@@ -336,15 +272,9 @@ class Definitions(ClauseParser):
             self.catalog.rename(parts, self.last_name())
         elif word == "TABLE" and self.accept("RECOVER PARTITIONS"):
             self.end()
-            self.session.caches.refresh(
-                self.catalog.location(self.catalog.table(parts, "RECOVER PARTITIONS"))
-            )
+            self.session.caches.refresh(self.catalog.location(self.catalog.table(parts, "RECOVER PARTITIONS")))
         elif word == "TABLE" and self.accept("ADD COLUMNS", "ADD COLUMN"):
-            columns = (
-                self.listed(self.column)
-                if self.sees("(")
-                else self.separated(self.column)
-            )
+            columns = self.listed(self.column) if self.sees("(") else self.separated(self.column)
             self.end()
             old = self.catalog.table(parts, "ALTER TABLE ... ADD COLUMNS")
             new = dataclasses.replace(old, schema=StructType([*old.schema, *columns]))

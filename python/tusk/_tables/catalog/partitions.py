@@ -17,10 +17,7 @@ _NULL = "__HIVE_DEFAULT_PARTITION__"
 
 def _folder_name(key: str, value: str | None) -> str:
     def escaped(text: str) -> str:
-        return "".join(
-            f"%{ord(c):02X}" if c < " " or c in "\"#%'*/:=?\\\x7f{[]^" else c
-            for c in text
-        )
+        return "".join(f"%{ord(c):02X}" if c < " " or c in "\"#%'*/:=?\\\x7f{[]^" else c for c in text)
 
     return f"{escaped(key)}={escaped(value or _NULL)}"
 
@@ -29,28 +26,16 @@ def partition_paths(catalog: Catalog, table: Table, wanted: Values) -> list[str]
     """Returns paths such as year=2020/month=1."""
     if not table.partition_by:
         text = f"The partition command is invalid. Table {quoted(*table.parts)} is not partitioned."
-        raise analysis_error(
-            "INVALID_PARTITION_OPERATION.PARTITION_SCHEMA_IS_EMPTY", text
-        )
+        raise analysis_error("INVALID_PARTITION_OPERATION.PARTITION_SCHEMA_IS_EMPTY", text)
     root, wanted = catalog.location(table), catalog.partition(table, wanted)
     folders = [root]
     for key in table.partition_by:
-        entries = [
-            entry
-            for folder in folders
-            for entry in file_systems.children(folder)
-            if entry.is_folder
-        ]
-        named = [
-            (entry.uri, *map(unquote, entry.name.split("=", 1)))
-            for entry in entries
-            if "=" in entry.name
-        ]
+        entries = [entry for folder in folders for entry in file_systems.children(folder) if entry.is_folder]
+        named = [(entry.uri, *map(unquote, entry.name.split("=", 1))) for entry in entries if "=" in entry.name]
         folders = [
             uri
             for uri, name, value in named
-            if name.lower() == key.lower()
-            and (key not in wanted or value == (wanted[key] or _NULL))
+            if name.lower() == key.lower() and (key not in wanted or value == (wanted[key] or _NULL))
         ]
     return sorted(folder[len(root) + 1 :] for folder in folders)
 
@@ -60,15 +45,9 @@ def truncate(catalog: Catalog, table: Table, wanted: Values) -> None:
         text = f"Operation not allowed: TRUNCATE TABLE on external tables: {quoted(*table.parts)}."
         raise analysis_error("", text)
     root = catalog.location(table)
-    paths = (
-        partition_paths(catalog, table, wanted)
-        if wanted or table.partition_by
-        else [""]
-    )
+    paths = partition_paths(catalog, table, wanted) if wanted or table.partition_by else [""]
     if not paths and wanted and len(wanted) == len(table.partition_by):
-        raise analysis_error(
-            "PARTITIONS_NOT_FOUND", f"{quoted(*table.parts)} has no partition {wanted}."
-        )
+        raise analysis_error("PARTITIONS_NOT_FOUND", f"{quoted(*table.parts)} has no partition {wanted}.")
     for path in paths:
         for entry in file_systems.children(f"{root}/{path}".rstrip("/")):
             file_systems.delete(entry.uri)
@@ -97,14 +76,10 @@ def load(
             "",
             f"LOAD DATA needs a PARTITION clause with values for {table.partition_by}.",
         )
-    folder = "/".join(
-        [root, *(_folder_name(key, values[key]) for key in table.partition_by)]
-    )
+    folder = "/".join([root, *(_folder_name(key, values[key]) for key in table.partition_by)])
     sources = [file.entry for file in list_files([source], {}).files]
     if any(entry.uri.startswith(folder + "/") for entry in sources):
-        raise analysis_error(
-            "", f"LOAD DATA cannot load {source}, which is in the table already."
-        )
+        raise analysis_error("", f"LOAD DATA cannot load {source}, which is in the table already.")
     old, aside = file_systems.children(folder), f"{folder}/.new-{uuid.uuid4().hex}"
     file_systems.make_folders(aside)
     try:

@@ -18,9 +18,7 @@ from tusk._tables.files.file_systems import shown
 _DESCRIPTION = "col_name string not null, data_type string not null, comment string"
 
 
-def listed_tables(
-    catalog: Catalog, database: tuple[str, ...], pattern: str | None
-) -> list[Table]:
+def listed_tables(catalog: Catalog, database: tuple[str, ...], pattern: str | None) -> list[Table]:
     """Temporary views come last. They have neither a format nor a query."""
     if catalog.database_name(database) == GLOBAL:
         tables = [Table(GLOBAL, name) for name in sorted(catalog.global_views)]
@@ -45,9 +43,7 @@ class Reports(ClauseParser):
         if self.accept("DATABASE", "SCHEMA", "NAMESPACE"):
             return self._describe_database()
         if self.accept("QUERY") or self.sees_query() and not self.sees("TABLE"):
-            return self.session.local_frame(
-                list(map(_column_row, self.last_query().schema)), _DESCRIPTION
-            )
+            return self.session.local_frame(list(map(_column_row, self.last_query().schema)), _DESCRIPTION)
         self.accept("TABLE")
         is_extended, parts = self.accept("EXTENDED", "FORMATTED"), self.dotted_name()
         if self.peek().kind in ("word", "quoted"):
@@ -63,33 +59,20 @@ class Reports(ClauseParser):
             rows += [_column_row(table.schema[name]) for name in table.partition_by]
         if is_extended and table.database:
             rows += [("", "", ""), ("# Detailed Table Information", "", "")]
-            rows += [
-                (name, str(value), "")
-                for name, value in self._details(table).items()
-                if value
-            ]
+            rows += [(name, str(value), "") for name, value in self._details(table).items() if value]
         return self.session.local_frame(rows, _DESCRIPTION)
 
     def _details(self, table: Table) -> dict[str, Any]:
         def bracketed(pairs: dict[str, str]) -> str:
-            return (
-                f"[{', '.join(f'{key}={value}' for key, value in sorted(pairs.items()))}]"
-                if pairs
-                else ""
-            )
+            return f"[{', '.join(f'{key}={value}' for key, value in sorted(pairs.items()))}]" if pairs else ""
 
         count, columns = (table.buckets[0], table.buckets[1:]) if table.buckets else (0, [[""]] * 2)
-        buckets, order = (
-            count and f"[{', '.join(f'`{name}`' for name in names)}]"
-            for names in columns
-        )
+        buckets, order = (count and f"[{', '.join(f'`{name}`' for name in names)}]" for names in columns)
         return {
             "Catalog": CATALOG,
             "Database": table.database,
             "Table": table.name,
-            "Created Time": time.strftime(
-                "%a %b %d %H:%M:%S %Z %Y", time.localtime(table.created_ms / 1000)
-            ),
+            "Created Time": time.strftime("%a %b %d %H:%M:%S %Z %Y", time.localtime(table.created_ms / 1000)),
             "Type": table.kind,
             "Provider": "hive" if table.is_hive else table.format,
             "Num Buckets": count,
@@ -114,20 +97,12 @@ class Reports(ClauseParser):
         ]
         rows.append(("Location", shown(self.catalog.store.folder(database))))
         if is_extended:
-            pairs = ", ".join(
-                f"({key},{value})" for key, value in sorted(database.properties.items())
-            )
+            pairs = ", ".join(f"({key},{value})" for key, value in sorted(database.properties.items()))
             rows.append(("Properties", pairs and f"({pairs})"))
-        return self.session.local_frame(
-            rows, "info_name string not null, info_value string"
-        )
+        return self.session.local_frame(rows, "info_name string not null, info_value string")
 
     def _pattern(self) -> str | None:
-        pattern = (
-            self.string()
-            if self.accept("LIKE") or self.peek().kind == "string"
-            else None
-        )
+        pattern = self.string() if self.accept("LIKE") or self.peek().kind == "string" else None
         self.end()
         return pattern
 
@@ -135,11 +110,7 @@ class Reports(ClauseParser):
         catalog, result = self.catalog, self.session.local_frame
         if self.accept("DATABASES", "SCHEMAS", "NAMESPACES"):
             pattern = self._pattern()
-            names = [
-                (name,)
-                for name in catalog.store.database_names()
-                if matches(name, pattern)
-            ]
+            names = [(name,) for name in catalog.store.database_names() if matches(name, pattern)]
             return result(names, "namespace string not null")
         if word := self.accept("TABLES", "VIEWS"):
             tables = listed_tables(
@@ -147,11 +118,7 @@ class Reports(ClauseParser):
                 self.dotted_name() if self.accept("FROM", "IN") else (),
                 self._pattern(),
             )
-            rows = [
-                (t.database, t.name, is_temporary(t))
-                for t in tables
-                if word == "TABLES" or not t.format
-            ]
+            rows = [(t.database, t.name, is_temporary(t)) for t in tables if word == "TABLES" or not t.format]
             name = "tableName" if word == "TABLES" else "viewName"
             return result(
                 rows,
@@ -159,9 +126,7 @@ class Reports(ClauseParser):
             )
         if self.accept("COLUMNS FROM", "COLUMNS IN"):
             parts = self.dotted_name()
-            parts = (
-                (*self.dotted_name(), parts[-1]) if self.accept("FROM", "IN") else parts
-            )
+            parts = (*self.dotted_name(), parts[-1]) if self.accept("FROM", "IN") else parts
             self.end()
             return result(
                 [(name,) for name in catalog.described(parts).schema.names],
@@ -170,9 +135,7 @@ class Reports(ClauseParser):
         if self.accept("PARTITIONS"):
             parts, wanted = self.dotted_name(), self.partition_values()
             self.end()
-            paths = partition_paths(
-                catalog, catalog.table(parts, "SHOW PARTITIONS"), wanted
-            )
+            paths = partition_paths(catalog, catalog.table(parts, "SHOW PARTITIONS"), wanted)
             return result([(path,) for path in paths], "partition string not null")
         if self.accept("TBLPROPERTIES"):
             table, key = (
@@ -181,11 +144,7 @@ class Reports(ClauseParser):
             )
             self.end()
             missing = f"Table {'.'.join(table.parts)} does not have property: {key}"
-            pairs = (
-                [(key, table.properties.get(key, missing))]
-                if key
-                else sorted(table.properties.items())
-            )
+            pairs = [(key, table.properties.get(key, missing))] if key else sorted(table.properties.items())
             return result(pairs, "key string not null, value string not null")
         others = (
             "CREATE TABLE",

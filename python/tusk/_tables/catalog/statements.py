@@ -102,50 +102,31 @@ class _Statements(Definitions, Reports):
     def _planned(self, tables: Sequence[Any]) -> Frame:
         query = self.query()
         self.end()
-        query = dataclasses.replace(
-            query, common_tables=[*tables, *query.common_tables]
-        )
+        query = dataclasses.replace(query, common_tables=[*tables, *query.common_tables])
         return self.session.plan_query(query, self.arguments)
 
     def _explain(self) -> Frame:
-        mode = (
-            self.accept("EXTENDED", "FORMATTED", "COST", "CODEGEN").lower() or "simple"
-        )
+        mode = self.accept("EXTENDED", "FORMATTED", "COST", "CODEGEN").lower() or "simple"
         if self.peek().key in ("CREATE", "INSERT", "DROP", "ALTER", "SHOW", "DESCRIBE"):
             raise refusal(f"EXPLAIN {self.peek().key}")
-        return self.session.local_frame(
-            [(self.session.explain(self.last_query(), mode),)], "plan string"
-        )
+        return self.session.local_frame([(self.session.explain(self.last_query(), mode),)], "plan string")
 
     def _rest(self) -> str:
         return self.text[self.peek().start :].strip().rstrip("; \t\n")
 
     def _pairs(self, pairs: Any) -> Frame:
-        rows = [
-            (key, "*********(redacted)" if _SECRET.search(key) else value)
-            for key, value in pairs
-        ]
-        return self.session.local_frame(
-            rows, "key string not null, value string not null"
-        )
+        rows = [(key, "*********(redacted)" if _SECRET.search(key) else value) for key, value in pairs]
+        return self.session.local_frame(rows, "key string not null, value string not null")
 
     def _set(self) -> Frame:
-        key, equals, value = (
-            part.strip().strip("`") for part in self._rest().partition("=")
-        )
+        key, equals, value = (part.strip().strip("`") for part in self._rest().partition("="))
         conf = self.session.conf
         if key == "-v":
             raise refusal("SET -v")
         if " " in key or equals and not key:
             raise self.unexpected()
         if not key:
-            return self._pairs(
-                sorted(
-                    dict(
-                        conf.getAll() if callable(conf.getAll) else conf.getAll
-                    ).items()
-                )
-            )
+            return self._pairs(sorted(dict(conf.getAll() if callable(conf.getAll) else conf.getAll).items()))
         if equals:
             conf.set(key, value)
         else:
@@ -169,21 +150,13 @@ class _Statements(Definitions, Reports):
         name = self.key()
         self.end()
         if name.lower() != CATALOG:
-            raise analysis_error(
-                "CATALOG_NOT_FOUND", f"The catalog `{name}` not found."
-            )
+            raise analysis_error("CATALOG_NOT_FOUND", f"The catalog `{name}` not found.")
 
     def _reset(self) -> None:
         conf, key = self.session.conf, self._rest().strip("`")
         keys = dict(conf.getAll() if callable(conf.getAll) else conf.getAll)
         for each in (
-            [key]
-            if key
-            else [
-                name
-                for name in keys
-                if name.startswith("spark.sql.") and "warehouse" not in name
-            ]
+            [key] if key else [name for name in keys if name.startswith("spark.sql.") and "warehouse" not in name]
         ):
             conf.unset(each)
 
@@ -200,9 +173,7 @@ class _Statements(Definitions, Reports):
         parts, values = self.dotted_name(), self.partition_values()
         if word := self.accept("IF NOT EXISTS", "REPLACE"):
             raise refusal(f"INSERT ... {word}")
-        has_columns = (
-            self.sees("(") and not self.sees_query(1) and self.peek(1).key != "("
-        )
+        has_columns = self.sees("(") and not self.sees_query(1) and self.peek(1).key != "("
         columns, by_name = (
             self.listed(self.identifier) if has_columns else [],
             bool(self.accept("BY NAME")),
@@ -211,13 +182,9 @@ class _Statements(Definitions, Reports):
         if columns:
             self.catalog.check_distinct([*columns, *values])
             if len(columns) != len(frame.fields):
-                reason = (
-                    "TOO_MANY" if len(columns) < len(frame.fields) else "NOT_ENOUGH"
-                )
+                reason = "TOO_MANY" if len(columns) < len(frame.fields) else "NOT_ENOUGH"
                 text = f"INSERT names {len(columns)} columns, and its rows have {len(frame.fields)}."
-                raise analysis_error(
-                    f"INSERT_COLUMN_ARITY_MISMATCH.{reason}_DATA_COLUMNS", text
-                )
+                raise analysis_error(f"INSERT_COLUMN_ARITY_MISMATCH.{reason}_DATA_COLUMNS", text)
             frame = frame.renamed(self.catalog.column_names(table, columns))
         self.catalog.insert(
             table,
@@ -232,9 +199,7 @@ class _Statements(Definitions, Reports):
         overwrite, _ = bool(self.accept("OVERWRITE")), self.expect("INTO TABLE")
         parts, values = self.dotted_name(), self.partition_values()
         self.end()
-        source = self.session.uri(
-            f"file://{os.path.abspath(path)}" if is_local and ":/" not in path else path
-        )
+        source = self.session.uri(f"file://{os.path.abspath(path)}" if is_local and ":/" not in path else path)
         partitions.load(
             self.catalog,
             self.catalog.table(parts, "LOAD DATA"),
@@ -247,9 +212,7 @@ class _Statements(Definitions, Reports):
     def _truncate(self) -> None:
         parts, values = self.dotted_name(), self.partition_values()
         self.end()
-        partitions.truncate(
-            self.catalog, self.catalog.table(parts, "TRUNCATE TABLE"), values
-        )
+        partitions.truncate(self.catalog, self.catalog.table(parts, "TRUNCATE TABLE"), values)
 
     def _cache(self) -> None:
         is_lazy, _, parts = (
@@ -257,20 +220,13 @@ class _Statements(Definitions, Reports):
             self.expect("TABLE"),
             self.dotted_name(),
         )
-        options = {
-            key.lower(): value
-            for key, value in (
-                self.properties() if self.accept("OPTIONS") else {}
-            ).items()
-        }
+        options = {key.lower(): value for key, value in (self.properties() if self.accept("OPTIONS") else {}).items()}
         name = options.get("storagelevel", "").upper()
         level = getattr(StorageLevel, name.replace("_SER", ""), None)
         if name and level is None:
             raise analysis_error("", f"Invalid StorageLevel: {name}.")
         if self.accept("AS") or self.sees_query():
-            self.catalog.add_view(
-                parts, View(self.last_query().aliased(parts[-1])), False, False
-            )
+            self.catalog.add_view(parts, View(self.last_query().aliased(parts[-1])), False, False)
         self.end()
         frame = self.catalog.frame(parts)
         self.session.caches.keep(frame, level)
@@ -291,15 +247,11 @@ class _Statements(Definitions, Reports):
             self.catalog.refresh(self.last_name())
         else:
             self.session.caches.refresh(
-                self.session.uri(
-                    self.string() if self.peek().kind == "string" else self._rest()
-                )
+                self.session.uri(self.string() if self.peek().kind == "string" else self._rest())
             )
 
     def _repair(self) -> None:
         parts = self.dotted_name()
         self.accept("ADD PARTITIONS", "DROP PARTITIONS", "SYNC PARTITIONS")
         self.end()
-        self.session.caches.refresh(
-            self.catalog.location(self.catalog.table(parts, "MSCK REPAIR TABLE"))
-        )
+        self.session.caches.refresh(self.catalog.location(self.catalog.table(parts, "MSCK REPAIR TABLE")))

@@ -59,9 +59,7 @@ class Table:
 def check_name(name: str) -> None:
     if not _NAME.fullmatch(name):
         text = "is not a valid name for tables/schemas. Valid names only contain alphabet characters, numbers and _."
-        raise analysis_error(
-            "INVALID_SCHEMA_OR_RELATION_NAME", f"{quoted(name)} {text}"
-        )
+        raise analysis_error("INVALID_SCHEMA_OR_RELATION_NAME", f"{quoted(name)} {text}")
 
 
 class Store:
@@ -72,7 +70,7 @@ class Store:
 
     def database(self, name: str) -> Database | None:
         if name == "default":
-            return Database(name, "Default Hive database", self.warehouse)
+            return Database(name, "default database", self.warehouse)
         found = self._read(name)
         return None if found is None else Database(name, **found)
 
@@ -80,19 +78,13 @@ class Store:
         found = self._read(database, name)
         if found is None:
             return None
-        return Table(
-            database, name, **{**found, "schema": StructType.fromJson(found["schema"])}
-        )
+        return Table(database, name, **{**found, "schema": StructType.fromJson(found["schema"])})
 
     def database_names(self) -> list[str]:
         return sorted({"default", *self._names()})
 
     def tables(self, database: str) -> list[Table]:
-        return [
-            table
-            for name in self._names(database)
-            if (table := self.table(database, name))
-        ]
+        return [table for name in self._names(database) if (table := self.table(database, name))]
 
     def folder(self, database: Database) -> str:
         return database.location or f"{self.warehouse}/{database.name}.db"
@@ -115,11 +107,7 @@ class Store:
 
     def _names(self, *names: str) -> list[str]:
         files = (entry.name for entry in file_systems.children(self._uri(*names)))
-        return sorted(
-            name[:-5]
-            for name in files
-            if name.endswith(".json") and _NAME.fullmatch(name[:-5])
-        )
+        return sorted(name[:-5] for name in files if name.endswith(".json") and _NAME.fullmatch(name[:-5]))
 
     def _read(self, *names: str) -> dict[str, Any] | None:
         if not all(map(_NAME.fullmatch, names)):
@@ -131,9 +119,7 @@ class Store:
         except (FileNotFoundError, NotADirectoryError):
             return None
         except (ValueError, KeyError, TypeError, AttributeError):
-            raise analysis_error(
-                "", f"The catalog's file {uri} is damaged. Restore it or delete it."
-            ) from None
+            raise analysis_error("", f"The catalog's file {uri} is damaged. Restore it or delete it.") from None
         if version != VERSION:
             raise analysis_error(
                 "",
@@ -141,23 +127,15 @@ class Store:
             )
         return found
 
-    def _write(
-        self, names: tuple[str, ...], fields: dict[str, Any], replace: bool
-    ) -> None:
+    def _write(self, names: tuple[str, ...], fields: dict[str, Any], replace: bool) -> None:
         for name in names:
             check_name(name)
         folder = self._uri(*names[:-1])
         hidden = f"{folder}/.{uuid.uuid4().hex}"
-        kept = {
-            key: value
-            for key, value in fields.items()
-            if key not in ("name", "database")
-        }
+        kept = {key: value for key, value in fields.items() if key not in ("name", "database")}
         file_systems.make_folders(folder)
         try:
-            file_systems.write_bytes(
-                hidden, json.dumps({"version": VERSION, **kept}).encode() + b"\n"
-            )
+            file_systems.write_bytes(hidden, json.dumps({"version": VERSION, **kept}).encode() + b"\n")
             file_systems.rename(hidden, self._uri(*names) + ".json", replace)
         finally:
             file_systems.delete(hidden)

@@ -34,8 +34,16 @@ Part = list[tuple[Split, tuple]]
 class _Reader:
     """Reads one of Spark's partitions. `places` count the data's columns, those of the folders, position, partition and file."""
 
-    def __init__(self, source: Files, parts: Sequence[tuple[int, Part]], places: Sequence[int], names: Sequence[str]) -> None:
-        self._format, self._schema, self._parts, self._places, self._names = source.format, source.data_schema, parts, places, names
+    def __init__(
+        self, source: Files, parts: Sequence[tuple[int, Part]], places: Sequence[int], names: Sequence[str]
+    ) -> None:
+        self._format, self._schema, self._parts, self._places, self._names = (
+            source.format,
+            source.data_schema,
+            parts,
+            places,
+            names,
+        )
         self._kinds = [D.arrow_type(field.dataType) for field in source.partition_schema]
         self._skips = [name for name in ("corrupt", "missing") if source.is_set(f"ignore{name.title()}Files")]
 
@@ -43,7 +51,13 @@ class _Reader:
         try:
             yield from self._format.read(split, self._schema, [at for at in self._places if at < len(self._schema)])
         except SparkException as error:
-            why = "missing" if "FILE_NOT_EXIST" in str(error) else "corrupt" if re.search("FAILED_READ_FILE(?!.PARQUET_COLUMN)", str(error)) else ""
+            why = (
+                "missing"
+                if "FILE_NOT_EXIST" in str(error)
+                else "corrupt"
+                if re.search("FAILED_READ_FILE(?!.PARQUET_COLUMN)", str(error))
+                else ""
+            )
             if why not in self._skips:
                 raise
 
@@ -51,10 +65,21 @@ class _Reader:
         number, part = self._parts[at]
         position = number << 40
         for split, values in part:
-            constants = [*map(pa.scalar, values, self._kinds), None, pa.scalar(number, pa.int32()), pa.scalar(split.uri)]
+            constants = [
+                *map(pa.scalar, values, self._kinds),
+                None,
+                pa.scalar(number, pa.int32()),
+                pa.scalar(split.uri),
+            ]
             for batch in self._batches(split):
-                rows, added = len(batch), (constants[at - len(self._schema)] for at in self._places[batch.num_columns :])
-                arrays = [pa.array(np.arange(position, position + rows)) if each is None else pa.repeat(each, rows) for each in added]
+                rows, added = (
+                    len(batch),
+                    (constants[at - len(self._schema)] for at in self._places[batch.num_columns :]),
+                )
+                arrays = [
+                    pa.array(np.arange(position, position + rows)) if each is None else pa.repeat(each, rows)
+                    for each in added
+                ]
                 yield batch_of([*batch.columns, *arrays], self._names, rows)
                 position += rows
 
@@ -77,7 +102,9 @@ class _Calls(Source):
     def size(self) -> int:
         return sum(split.length for split in self._splits)
 
-    def write(self, scan: nodes.Scan, needed: frozenset[int], filters: Sequence[Expr], translation: Translation, out: Any) -> bool:
+    def write(
+        self, scan: nodes.Scan, needed: frozenset[int], filters: Sequence[Expr], translation: Translation, out: Any
+    ) -> bool:
         out.to_df.column_names.append(name_of(scan.outputs[0].value))
         write_reader(self._read, len(self._splits), scan.outputs, translation.target.tasks, out.to_df.input)
         return False
@@ -86,7 +113,15 @@ class _Calls(Source):
 class Files(Source):
     """The files are those that were there when the program called `read`, unless it is `live`, as a table is."""
 
-    def __init__(self, session: Session, format: str, uris: Sequence[str], options: Mapping[str, str], schema: T.StructType | None, live: bool) -> None:
+    def __init__(
+        self,
+        session: Session,
+        format: str,
+        uris: Sequence[str],
+        options: Mapping[str, str],
+        schema: T.StructType | None,
+        live: bool,
+    ) -> None:
         self._session, self.uris, self._live, self._options = session, list(uris), live, dict(options)
         if "basepath" in options:
             self._options["basepath"] = session.uri(options["basepath"])
@@ -95,17 +130,24 @@ class Files(Source):
         self.format: Format = format_of(format, self._options, dict(session.settings))
         self._given = given = None if schema is None else D.stored(schema, keep_udts=True)
         listing = list_files(self.uris, self._options, given, must_exist=not live)
-        self.partition_schema = T.StructType([given[name] for name in declared]) if declared and given else listing.partition_schema
+        self.partition_schema = (
+            T.StructType([given[name] for name in declared]) if declared and given else listing.partition_schema
+        )
         self._take(listing.files)
         fold = session.settings.fold
         whole = self._inferred() if given is None else given
-        self.data_schema = T.StructType([field for field in whole if fold(field.name) not in map(fold, self.partition_schema.names)])
+        self.data_schema = T.StructType(
+            [field for field in whole if fold(field.name) not in map(fold, self.partition_schema.names)]
+        )
         self.schema = D.stored(T.StructType([*self.data_schema, *self.partition_schema]), keep_udts=True)
         check_names(self.schema.names, fold)
         self.format.check_readable(self.data_schema)
 
     def is_set(self, option: str) -> bool:
-        return self._options.get(option.lower(), self._session.settings.get(f"spark.sql.files.{option}", "")).lower() == "true"
+        return (
+            self._options.get(option.lower(), self._session.settings.get(f"spark.sql.files.{option}", "")).lower()
+            == "true"
+        )
 
     def _take(self, files: Sequence[File]) -> None:
         if files != getattr(self, "files", None):
@@ -123,7 +165,10 @@ class Files(Source):
             return self.format.infer(splits, self._run)
         if self.format.name == "text" or self.files and self.format.name in ("csv", "json"):
             return T.StructType([T.StructField("value", D.STRING)] * (self.format.name == "text"))
-        raise analysis_error("UNABLE_TO_INFER_SCHEMA", f"Unable to infer schema for {self.format.name}: {', '.join(self.uris)} has no files.")
+        raise analysis_error(
+            "UNABLE_TO_INFER_SCHEMA",
+            f"Unable to infer schema for {self.format.name}: {', '.join(self.uris)} has no files.",
+        )
 
     def _run(self, function: Callable[[Split], Any], splits: Sequence[Split]) -> list[Any]:
         calls, executor = _Calls(function, splits), self._session.executor
@@ -154,19 +199,31 @@ class Files(Source):
         if not tests or not self.files:
             return list(enumerate(self._parts))
         values = list({file.values: None for file in self.files})
-        table = pa.Table.from_arrays([pa.array(each, D.arrow_type(c.type)) for each, c in zip(zip(*values), columns)], self.partition_schema.names)
+        table = pa.Table.from_arrays(
+            [pa.array(each, D.arrow_type(c.type)) for each, c in zip(zip(*values), columns)],
+            self.partition_schema.names,
+        )
         folders = nodes.Scan(Memory(table, self.partition_schema), columns, scan.position, scan.partition, scan.file)
-        passed = self._session.executor.batches(nodes.Filter(folders, joined("and", tests)), [scan.position], quiet=True)
+        passed = self._session.executor.batches(
+            nodes.Filter(folders, joined("and", tests)), [scan.position], quiet=True
+        )
         kept = {values[at] for batch in passed for at in batch[0].to_pylist()}
-        return [(at, splits) for at, part in enumerate(self._parts) if (splits := [each for each in part if each[1] in kept])]
+        return [
+            (at, splits)
+            for at, part in enumerate(self._parts)
+            if (splits := [each for each in part if each[1] in kept])
+        ]
 
     def _sail_reads(self, parts: Sequence[tuple[int, Part]], places: Sequence[int]) -> bool:
         firsts = [split for _, part in parts for split, _ in part if split.start == 0]
         return (
             self.format.name == "parquet"
+            and bool(firsts)
             and all(at < len(self.data_schema) for at in places)
             and sum(split.file_size for split in firsts) > max(len(firsts) - 8, 0) * INLINE_BYTES
-            and all(re.fullmatch(r"[\w/:.=-]+", split.uri, re.ASCII) and split.uri.endswith(".parquet") for split in firsts)
+            and all(
+                re.fullmatch(r"[\w/:.=-]+", split.uri, re.ASCII) and split.uri.endswith(".parquet") for split in firsts
+            )
             and not (self.is_set("ignoreCorruptFiles") or self.is_set("ignoreMissingFiles"))
             and all(self._is_plain(split) for split in firsts[:: -(-len(firsts) // 4)])
         )
@@ -176,12 +233,17 @@ class Files(Source):
             self._read_here[split] = self.format.is_plain(split, self.data_schema)  # type: ignore[attr-defined]
         return self._read_here[split]
 
-    def write(self, scan: nodes.Scan, needed: frozenset[int], filters: Sequence[Expr], translation: Translation, out: Any) -> bool:
+    def write(
+        self, scan: nodes.Scan, needed: frozenset[int], filters: Sequence[Expr], translation: Translation, out: Any
+    ) -> bool:
         every, target = [*scan.outputs, scan.position, scan.partition, scan.file], translation.target
         places = [at for at, column in enumerate(every) if column.value in needed]
         columns, parts = [every[at] for at in places], self._chosen(scan, filters)
-        names, size = [name_of(column.value) for column in columns], sum(split.length for _, part in parts for split, _ in part)
-        if size > INLINE_BYTES and self._sail_reads(parts, places):
+        names, size = (
+            [name_of(column.value) for column in columns],
+            sum(split.length for _, part in parts for split, _ in part),
+        )
+        if parts and (size > INLINE_BYTES or not target.small) and self._sail_reads(parts, places):
             for at, name in zip(places, names):
                 alias = out.project.expressions.add().alias
                 alias.name.append(name)
@@ -191,9 +253,20 @@ class Files(Source):
             read.paths.extend(split.uri for _, part in parts for split, _ in part if split.start == 0)
             return True
         reader = _Reader(self, parts, places, names)
-        plain = self.format.name in ("csv", "json", "text") and all(self.format.is_splittable(file.entry.uri) for file in self.files)
-        if target.explains or not parts or not target.on_workers and size <= (INLINE_BYTES if plain else INLINE_BYTES // 16):
-            nothing = batch_of([pa.nulls(int(target.explains), D.arrow_type(column.type)) for column in columns], names, int(target.explains))
+        plain = self.format.name in ("csv", "json", "text") and all(
+            self.format.is_splittable(file.entry.uri) for file in self.files
+        )
+        if (
+            target.explains
+            or not parts
+            or not target.on_workers
+            and size <= (INLINE_BYTES if plain else INLINE_BYTES // 16)
+        ):
+            nothing = batch_of(
+                [pa.nulls(int(target.explains), D.arrow_type(column.type)) for column in columns],
+                names,
+                int(target.explains),
+            )
             batches = [batch for at in range(0 if target.explains else len(parts)) for batch in reader(at)]
             write_table(pa.Table.from_batches(batches or [nothing]), out)
             return not target.explains
@@ -205,5 +278,8 @@ def check_names(names: Sequence[str], fold: Callable[[str], str]) -> None:
     seen: set[str] = set()
     for name in map(fold, names):
         if name in seen:
-            raise analysis_error("COLUMN_ALREADY_EXISTS", f"The column {quoted(name)} already exists. Choose another name or rename the existing column.")
+            raise analysis_error(
+                "COLUMN_ALREADY_EXISTS",
+                f"The column {quoted(name)} already exists. Choose another name or rename the existing column.",
+            )
         seen.add(name)

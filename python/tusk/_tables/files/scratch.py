@@ -14,7 +14,9 @@ from tusk._tables.files import file_systems
 from tusk._tables.plan.sources import BATCH_ROWS, batch_of
 
 
-def _read_uploaded(uri: str, places: Sequence[int], names: Sequence[str], parts: int, part: int) -> Iterator[pa.RecordBatch]:
+def _read_uploaded(
+    uri: str, places: Sequence[int], names: Sequence[str], parts: int, part: int
+) -> Iterator[pa.RecordBatch]:
     with file_systems.open_file(uri) as stream:
         file = pa.ipc.open_file(stream)
         for at in range(part * file.num_record_batches // parts, (part + 1) * file.num_record_batches // parts):

@@ -28,7 +28,16 @@ if TYPE_CHECKING:
 _RESULT = T.StructType().add("name", D.STRING).add("partition", D.INT).add("rows", D.LONG)
 
 
-def write_files(session: Session, node: nodes.Node, columns: Sequence[Expr], format: Format, schema: T.StructType, folders: T.StructType, uri: str, most: int = 0) -> list[tuple[str, int | None]]:
+def write_files(
+    session: Session,
+    node: nodes.Node,
+    columns: Sequence[Expr],
+    format: Format,
+    schema: T.StructType,
+    folders: T.StructType,
+    uri: str,
+    most: int = 0,
+) -> list[tuple[str, int | None]]:
     """`columns` are those of `schema`, then those of `folders` as strings. Returns each file's name and partition."""
     session.executor.prepare(node, columns)
     small, layout = session.executor.is_small(node), node.layout
@@ -42,23 +51,41 @@ def write_files(session: Session, node: nodes.Node, columns: Sequence[Expr], for
     return [pair for batch in batches for pair in zip(batch[0].to_pylist(), batch[1].to_pylist())]
 
 
-def write(session: Session, frame: Frame, format: str, uri: str, options: Mapping[str, str], mode: str, partition_by: Sequence[str], only: str) -> None:
+def write(
+    session: Session,
+    frame: Frame,
+    format: str,
+    uri: str,
+    options: Mapping[str, str],
+    mode: str,
+    partition_by: Sequence[str],
+    only: str,
+) -> None:
     resolver = session.resolver.within(frame)
     check_names(frame.names, session.settings.fold)
     for name in partition_by:
         if resolver.scope.find(Name((name,))) is None:
-            raise analysis_error("PARTITION_COLUMN_NOT_FOUND_IN_SCHEMA", f"Partition column {quoted(name)} not found in {frame.names}.")
+            raise analysis_error(
+                "PARTITION_COLUMN_NOT_FOUND_IN_SCHEMA", f"Partition column {quoted(name)} not found in {frame.names}."
+            )
     keys = [resolver.scope.field(Name((name,))) for name in partition_by]
     data = Frame(frame.node, [field for field in frame.fields if not any(field is key for key in keys)])
     if not data.fields:
-        raise analysis_error("ALL_PARTITION_COLUMNS_NOT_ALLOWED", "There is no column to write, apart from those of the folders.")
+        raise analysis_error(
+            "ALL_PARTITION_COLUMNS_NOT_ALLOWED", "There is no column to write, apart from those of the folders."
+        )
     if bad := [key.name for key in keys if isinstance(key.column.type, D.NESTED)]:
-        raise analysis_error("INVALID_PARTITION_COLUMN_DATA_TYPE", f"{quoted(bad[0])} has a type that cannot name a folder.")
+        raise analysis_error(
+            "INVALID_PARTITION_COLUMN_DATA_TYPE", f"{quoted(bad[0])} has a type that cannot name a folder."
+        )
     options = {key.lower(): value for key, value in options.items()}
     writer, schema = format_of(format, options, dict(session.settings)), D.stored(data.schema, keep_udts=True)
     writer.check_writable(schema)
     if mode == "create" and file_systems.status(uri):
-        raise analysis_error("PATH_ALREADY_EXISTS", f'Path {file_systems.shown(uri)} already exists. Set mode as "overwrite" to overwrite the existing path.')
+        raise analysis_error(
+            "PATH_ALREADY_EXISTS",
+            f'Path {file_systems.shown(uri)} already exists. Set mode as "overwrite" to overwrite the existing path.',
+        )
     columns = P.columns_of(resolver, frame)
     texts = columns.of([resolver.cast(key.column, D.STRING) for key in keys])
     most = int(options.get("maxrecordsperfile") or session.settings["spark.sql.files.maxRecordsPerFile"])
@@ -66,7 +93,12 @@ def write(session: Session, frame: Frame, format: str, uri: str, options: Mappin
     try:
         with session.executor.removed_if_killed(pending.staging):
             folders = T.StructType([T.StructField(key.name, D.STRING) for key in keys])
-            files = [name for name, _ in write_files(session, columns.node, [*data.columns, *texts], writer, schema, folders, pending.staging, most)]
+            files = [
+                name
+                for name, _ in write_files(
+                    session, columns.node, [*data.columns, *texts], writer, schema, folders, pending.staging, most
+                )
+            ]
             files = files or [write_empty(pending.staging, writer, schema) for _ in range(not keys)]
     except BaseException:
         pending.abort()

@@ -41,6 +41,19 @@ def _average(c: Call) -> Expr:
     return aggregate("avg", kind, c.cast(c.args[0], kind), distinct=c.function.distinct)
 
 
+@define("try_avg")
+def _tried_average(c: Call) -> Expr:
+    if isinstance(c.types[0], T.DecimalType):
+        raise refusal("try_avg of decimals")
+    return c.sail(c.name, *c.args)
+
+
+@define("approx_count_distinct")
+def _approximate_count(c: Call) -> Expr:
+    """Sail's sketch has one size, with an error below 1 %. For a smaller error the count is exact."""
+    return c.sql("count(DISTINCT $0)" if c.constant(1, 0.05) < 0.01 else "sail_approx_count_distinct($0)")
+
+
 @define("min max")
 def _extreme(c: Call) -> Expr:
     (value,) = c.args
@@ -70,13 +83,20 @@ def _percentile(c: Call) -> Expr:
     if c.name == "percentile" and c.constant(2, 1) != 1 or not isinstance(value.type, (T.NumericType, *D.DATETIMES)):
         raise refusal(f"{c.name} with a frequency, or of {D.sql_name(value.type)}")
     ascending = not within or c.order[0].ascending
-    values = c.sql(f"sort_array(collect_list($0), {ascending})", value if "approx" in c.name else c.cast(value, D.DOUBLE))
+    values = c.sql(
+        f"sort_array(collect_list($0), {ascending})", value if "approx" in c.name else c.cast(value, D.DOUBLE)
+    )
 
     def at(fraction: float) -> Expr:
         if "approx" in c.name or "disc" in c.name:
             return c.sql("get($0, greatest(ceil($1 * size($0)) - 1, 0))", values, literal(fraction))
         place = c.sql("$1 * (size($0) - 1)", values, literal(fraction))
-        return c.sql("if($2 = $3, $2, (ceil($1) - $1) * $2 + ($1 - floor($1)) * $3)", values, place, *(c.sql(f"get($0, {end}($1))", values, place) for end in ("floor", "ceil")))
+        return c.sql(
+            "if($2 = $3, $2, (ceil($1) - $1) * $2 + ($1 - floor($1)) * $3)",
+            values,
+            place,
+            *(c.sql(f"get($0, {end}($1))", values, place) for end in ("floor", "ceil")),
+        )
 
     if not isinstance(fractions, list):
         return at(float(fractions))

@@ -74,7 +74,9 @@ def _to_decimal(kind: T.DecimalType, or_null: bool, value: float | str) -> decim
     text = repr(value) if isinstance(value, float) else value.strip()
     if re.fullmatch(r"[-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d{1,4})?", text, re.ASCII):
         context = decimal.Context(kind.precision, decimal.ROUND_HALF_UP, traps=[])
-        if not (found := decimal.Decimal(text).quantize(decimal.Decimal(1).scaleb(-kind.scale), context=context)).is_nan():
+        if not (
+            found := decimal.Decimal(text).quantize(decimal.Decimal(1).scaleb(-kind.scale), context=context)
+        ).is_nan():
             return found
         if not or_null:
             raise error("ArithmeticException", "NUMERIC_VALUE_OUT_OF_RANGE", f"{text} is no {D.sql_name(kind)}.")
@@ -144,7 +146,12 @@ def _converted(c: Call, expr: Expr, kind: T.DataType, or_null: bool) -> Expr | N
     if (number or source == D.BOOLEAN) and to_number:
         return sail_cast(expr if number else sail_cast(expr, D.INT), kind, or_null)
     if source == D.TIMESTAMP and to_number:
-        seconds = c.sql("floor(unix_micros($0)::decimal(20,0) * 0.000001)" if isinstance(kind, T.IntegralType) else "unix_micros($0) / 1e6", expr)
+        seconds = c.sql(
+            "floor(unix_micros($0)::decimal(20,0) * 0.000001)"
+            if isinstance(kind, T.IntegralType)
+            else "unix_micros($0) / 1e6",
+            expr,
+        )
         return cast(c, seconds, kind, or_null)
     if number and kind == D.TIMESTAMP:
         return c.sql("timestamp_micros(($0 * 1000000L)::bigint)", expr)
@@ -172,5 +179,7 @@ def cast(c: Call, expr: Expr, kind: T.DataType, or_null: bool = False) -> Expr:
     if (found := _converted(c, expr, kind, or_null)) is None:
         kinds = f'"{D.sql_name(expr.type)}" to "{D.sql_name(kind)}"'
         raise analysis_error("DATATYPE_MISMATCH.CAST_WITHOUT_SUGGESTION", f'Cannot cast "{expr.label}" from {kinds}.')
-    fallible = kind != D.STRING and (expr.type == D.STRING or isinstance(expr.type, T.FractionalType) and kind != D.DOUBLE)
+    fallible = kind != D.STRING and (
+        expr.type == D.STRING or isinstance(expr.type, T.FractionalType) and kind != D.DOUBLE
+    )
     return found.but(type=kind, nullable=expr.nullable or or_null or fallible, label=expr.label)

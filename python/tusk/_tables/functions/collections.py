@@ -14,7 +14,9 @@ from tusk._tables.plan.expressions import Expr, Generator, call, case, field_of,
 
 def struct_of(names: Sequence[str], values: Sequence[Expr]) -> Expr:
     kind = T.StructType([T.StructField(name, value.type, value.nullable) for name, value in zip(names, values)])
-    return call("named_struct", kind, *(part for pair in zip(map(literal, names), values) for part in pair), nullable=False)
+    return call(
+        "named_struct", kind, *(part for pair in zip(map(literal, names), values) for part in pair), nullable=False
+    )
 
 
 def _own_name(arg: Expr, otherwise: str) -> str:
@@ -34,7 +36,7 @@ def _named_struct(c: Call) -> Expr:
 @define("array")
 def _array(c: Call) -> Expr:
     args = c.widened(c.args)
-    kind = T.ArrayType(args[0].type if args else D.NULL, any(arg.nullable for arg in args))
+    kind = T.ArrayType(args[0].type if args else D.NULL, not args or any(arg.nullable for arg in args))
     return call("array", kind, *args, nullable=False)
 
 
@@ -52,7 +54,9 @@ def _map(c: Call) -> Expr:
 @define("size cardinality")
 def _size(c: Call) -> Expr:
     found = c.cast(c.sail("size", *c.args), D.INT)
-    return case(test("isnull", *c.args), literal(None if c.ansi else -1, D.INT), found).but(nullable=c.ansi and c.args[0].nullable)
+    return case(test("isnull", *c.args), literal(None if c.ansi else -1, D.INT), found).but(
+        nullable=c.ansi and c.args[0].nullable
+    )
 
 
 @define("element_at try_element_at")
@@ -80,7 +84,9 @@ def _arrays_zip(c: Call) -> Expr:
     fields = ", ".join(f"'{name}', get(${at}, n)" for at, name in enumerate(names))
     sizes = ", ".join(f"size(${at})" for at in range(len(names)))
     present = " AND ".join(f"${at} IS NOT NULL" for at in range(len(names)))
-    return c.sql(f"CASE WHEN {present} THEN transform(array_repeat(0, greatest(0, {sizes})), (x, n) -> named_struct({fields})) END")
+    return c.sql(
+        f"CASE WHEN {present} THEN transform(array_repeat(0, greatest(0, {sizes})), (x, n) -> named_struct({fields})) END"
+    )
 
 
 def _element(c: Call, position: int = 0) -> T.DataType:
@@ -93,7 +99,9 @@ def _element(c: Call, position: int = 0) -> T.DataType:
 def _over_elements(c: Call) -> Expr:
     array, function = c.args[0], c.args[1](_element(c), D.INT)
     c.args[1] = function
-    kind = {"transform": T.ArrayType(function.type, function.args[0].nullable), "filter": array.type}.get(c.name, D.BOOLEAN)
+    kind = {"transform": T.ArrayType(function.type, function.args[0].nullable), "filter": array.type}.get(
+        c.name, D.BOOLEAN
+    )
     return call(c.name, kind, sail_cast(array, array.type), function, nullable=array.nullable or kind == D.BOOLEAN)
 
 
@@ -120,7 +128,9 @@ def _applied(function: Expr, *values: Expr) -> Expr:
 def _over(c: Call, name: str, array: Expr, body: object) -> Expr:
     """Sail has fewer functions of lambdas than Spark, so the others are made of transform and filter."""
     function = c.resolver.lambda_of(body, array.type.elementType, D.INT)
-    return call(name, T.ArrayType(function.type) if name == "transform" else array.type, sail_cast(array, array.type), function)
+    return call(
+        name, T.ArrayType(function.type) if name == "transform" else array.type, sail_cast(array, array.type), function
+    )
 
 
 @define("zip_with")
@@ -128,7 +138,9 @@ def _zip_with(c: Call) -> Expr:
     left, right, function = c.args[0], c.args[1], c.args[2](_element(c), _element(c, 1))
     c.args[2] = function
     places = c.sql("array_repeat(0, greatest(size($0), size($1)))", left, right)
-    zipped = _over(c, "transform", places, lambda _, n: _applied(function, c.sail("get", left, n), c.sail("get", right, n)))
+    zipped = _over(
+        c, "transform", places, lambda _, n: _applied(function, c.sail("get", left, n), c.sail("get", right, n))
+    )
     return case(c.sql("$0 IS NOT NULL AND $1 IS NOT NULL", left, right), zipped)
 
 
@@ -138,7 +150,9 @@ def _over_entries(c: Call) -> Expr:
     function = c.args[1] = c.args[1](holder.type.keyType, holder.type.valueType)
     keys, values = c.sail("map_keys", holder), c.sail("map_values", holder)
     if c.name == "map_filter":
-        entries = _over(c, "filter", c.sail("map_entries", holder), lambda e, _: _applied(function, field_of(e, 0), field_of(e, 1)))
+        entries = _over(
+            c, "filter", c.sail("map_entries", holder), lambda e, _: _applied(function, field_of(e, 0), field_of(e, 1))
+        )
         return c.sail("map_from_entries", entries)
     made = _over(c, "transform", keys, lambda key, n: _applied(function, key, c.sail("get", values, n)))
     return c.sail("map_from_arrays", *((made, values) if c.name == "transform_keys" else (keys, made)))

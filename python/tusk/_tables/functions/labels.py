@@ -41,11 +41,29 @@ _DEFAULTS = {
     "aes_encrypt": (2, "GCM", "DEFAULT", "", ""),
 }
 DEFAULTS = {name: defaults for names, defaults in _DEFAULTS.items() for name in names.split()}
-_CAPITALS = set("acos acosh asin asinh atan atan2 atanh cbrt cos cosh cot csc degrees e exp expm1 hypot log log10 log1p log2 pi radians sec signum sin sinh sqrt tan tanh power rank dense_rank percent_rank".split())
-_RENAMED = {"array_agg": "collect_list", "current_database": "current_schema", "dateadd": "date_add", "curdate": "current_date"}
+_CAPITALS = set(
+    "acos acosh asin asinh atan atan2 atanh cbrt cos cosh cot csc degrees e exp expm1 hypot log log10 log1p log2 pi radians sec signum sin sinh sqrt tan tanh power rank dense_rank percent_rank spark_partition_id".split()
+)
+_RENAMED = {
+    "array_agg": "collect_list",
+    "current_database": "current_schema",
+    "dateadd": "date_add",
+    "curdate": "current_date",
+}
 _INFIX = {"+", "-", "*", "/", "%", "div", "&", "|", "^", "=", "<=>", "<", "<=", ">", ">=", "and", "or"}
 _HIDDEN_AFTER = {"first": 1, "last": 1, "first_value": 1, "last_value": 1, "any_value": 1, "nth_value": 2, "mode": 1}
-_HIDDEN_AFTER.update(approx_count_distinct=1, from_json=1, to_json=1, from_csv=1, to_csv=1, schema_of_json=1, schema_of_csv=1)
+_HIDDEN_AFTER.update(
+    uuid=0,
+    shuffle=1,
+    try_make_timestamp=6,
+    approx_count_distinct=1,
+    from_json=1,
+    to_json=1,
+    from_csv=1,
+    to_csv=1,
+    schema_of_json=1,
+    schema_of_csv=1,
+)
 
 
 def _operator(name: str, args: Sequence[Expr], texts: list[str]) -> str:
@@ -64,13 +82,30 @@ def call_label(name: str, args: Sequence[Expr], distinct: bool) -> str:
     if name == "when":
         branches = "".join(f" WHEN {a} THEN {b}" for a, b in zip(texts[::2], texts[1::2]))
         return f"CASE{branches}{f' ELSE {texts[-1]}' * (len(texts) % 2)} END"
+    if name == "mode" and texts[1:] == ["true"]:
+        return f"mode() WITHIN GROUP (ORDER BY {texts[0]} DESC)"
     if name == "in":
         return f"({texts[0]} IN ({', '.join(texts[1:])}))"
     if name in ("trim", "ltrim", "rtrim") and len(args) == 2:
         return f"TRIM({dict(trim='BOTH', ltrim='LEADING', rtrim='TRAILING')[name]} {texts[0]} FROM {texts[1]})"
-    forms = {"!=": "(NOT ({} = {}))", "not": "(NOT {})", "!": "(NOT {})", "-": "(- {})", "+": "(+ {})", "positive": "(+ {})"}
+    forms = {
+        "!=": "(NOT ({} = {}))",
+        "not": "(NOT {})",
+        "!": "(NOT {})",
+        "-": "(- {})",
+        "+": "(+ {})",
+        "positive": "(+ {})",
+    }
     forms.update({"~": "~{}", "isnull": "({} IS NULL)", "isnotnull": "({} IS NOT NULL)", "if": "(IF({}, {}, {}))"})
-    forms.update({"like": "{} LIKE {}", "extract": "extract({} FROM {})", "<<": "({} << {})", ">>": "({} >> {})", ">>>": "({} >>> {})"})
+    forms.update(
+        {
+            "like": "{} LIKE {}",
+            "extract": "extract({} FROM {})",
+            "<<": "({} << {})",
+            ">>": "({} >> {})",
+            ">>>": "({} >>> {})",
+        }
+    )
     if name in forms:
         return forms[name].format(*texts)
     required, *defaults = DEFAULTS.get(name, (len(texts),))

@@ -46,7 +46,11 @@ def _round_double(c: Call, value: Expr, digits: int) -> Expr:
         return c.python(partial(_rounded, _MODES[c.name], digits), D.DOUBLE, value)
     factor = literal(10.0**digits)
     below = call("floor", D.LONG, c.sql("if(abs($0) * $1 < 4e15, abs($0) * $1, 0D)", value, factor))
-    up = "abs($0) >= ($2 + 0.5D) / $1" if c.name == "round" else "abs($0) > ($2 + 0.5D) / $1 OR abs($0) = ($2 + 0.5D) / $1 AND $2 % 2 = 1"
+    up = (
+        "abs($0) >= ($2 + 0.5D) / $1"
+        if c.name == "round"
+        else "abs($0) > ($2 + 0.5D) / $1 OR abs($0) = ($2 + 0.5D) / $1 AND $2 % 2 = 1"
+    )
     return c.sql(f"if(abs($0) * $1 < 4e15, ($2 + if({up}, 1, 0)) * if($0 < 0, -1, 1) / $1, $0)", value, factor, below)
 
 

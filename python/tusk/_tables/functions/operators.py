@@ -52,7 +52,10 @@ def _on_decimals(operator: str, left: Expr, right: Expr) -> Expr:
         wide = a.precision - a.scale + scale + 4 + b.scale > 38
     else:
         wide = result.scale < (a.scale + b.scale if operator == "*" else max(a.scale, b.scale))
-    sides = _as_decimal(left, a.precision - a.scale, scale, wide), _as_decimal(right, b.precision - b.scale, b.scale, wide)
+    sides = (
+        _as_decimal(left, a.precision - a.scale, scale, wide),
+        _as_decimal(right, b.precision - b.scale, b.scale, wide),
+    )
     return sail_cast(call(operator, result, *sides), result).but(nullable=True)
 
 
@@ -201,7 +204,9 @@ def _hash(c: Call) -> Expr:
 def _place_of_row(c: Call) -> Expr:
     if c.name == "distributed_sequence_id":
         return c.sql("row_number() OVER (ORDER BY 1) - 1L")
-    kind = {"spark_partition_id": ("partition", D.INT), "input_file_name": ("file", D.STRING)}.get(c.name, ("row_id", D.LONG))
+    kind = {"spark_partition_id": ("partition", D.INT), "input_file_name": ("file", D.STRING)}.get(
+        c.name, ("row_id", D.LONG)
+    )
     return Expr(kind[0], None, (), kind[1], False)
 
 
@@ -214,6 +219,8 @@ def _of_session(c: Call) -> Expr:
     return literal(names.get(c.name) or session.catalog.current)
 
 
-@define("version session_window input_file_block_start input_file_block_length java_method reflect try_reflect collate collation uniform randstr")
+@define(
+    "version session_window input_file_block_start input_file_block_length java_method reflect try_reflect collate collation uniform randstr"
+)
 def _refused(c: Call) -> Expr:
     raise refusal(f"The function {c.name}")

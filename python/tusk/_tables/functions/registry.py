@@ -37,7 +37,9 @@ class Call:
         return [arg.type for arg in self.args]
 
     def sql(self, template: str, *args: Expr) -> Expr:
-        return self.resolver.with_arguments(args or self.args).resolve(parse_expression(re.sub(r"\$(?=\d)", " :p", template)))
+        return self.resolver.with_arguments(args or self.args).resolve(
+            parse_expression(re.sub(r"\$(?=\d)", " :p", template))
+        )
 
     def sail(self, name: str, *args: Expr) -> Expr:
         return self.resolver.session.signatures.call(name, args)

@@ -24,7 +24,7 @@ _AGGREGATES = set(
 _NEVER_NULL = set("approx_count_distinct regr_count current_date current_timestamp now pi e".split())
 _GIVES_INT = set("instr locate position length len char_length character_length levenshtein array_size ascii".split())
 # Sail answers these otherwise than Spark does.
-_WRONG = set("histogram_numeric count_min_sketch sentences".split())
+_WRONG = set("histogram_numeric count_min_sketch sentences schema_of_csv try_parse_url".split())
 
 
 class Signatures:
@@ -46,14 +46,21 @@ class Signatures:
 
     def call(self, name: str, args: Sequence[Expr], distinct: bool = False) -> Expr:
         kind = "aggregate" if name in _AGGREGATES or name.startswith("regr_") or "_agg" in name else "call"
-        shapes = tuple(arg if arg.is_constant and arg.type != INT or arg.kind == "literal" else Expr("column", at, (), arg.type) for at, arg in enumerate(args))
+        shapes = tuple(
+            arg if arg.is_constant and arg.type != INT or arg.kind == "literal" else Expr("column", at, (), arg.type)
+            for at, arg in enumerate(args)
+        )
         key = name, shapes, tuple(arg.type.simpleString() for arg in args)
         if key not in self._known:
             self._known[key] = self._ask(name, shapes)
         nullable = name not in _NEVER_NULL and (kind == "aggregate" or any(arg.nullable for arg in args))
         found = Expr(kind, (name, distinct) if kind == "aggregate" else name, args, self._known[key], nullable)
         # Some functions give strings in a form that others do not take.
-        return sail_cast(found, INT if name in _GIVES_INT else STRING) if name in _GIVES_INT or found.type == STRING else found
+        return (
+            sail_cast(found, INT if name in _GIVES_INT else STRING)
+            if name in _GIVES_INT or found.type == STRING
+            else found
+        )
 
     def passed_on(self, use: Call) -> Expr:
         if use.name in _WRONG or use.order or any(callable(arg) for arg in use.args):

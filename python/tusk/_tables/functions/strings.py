@@ -19,7 +19,14 @@ templates({"left": "substring($0, 1, $1)"})
 
 # Java's classes hold only ASCII characters, where those of Sail's library hold all of Unicode's.
 _CLASSES = {"d": "0-9", "w": "a-zA-Z0-9_", "s": r" \t\n\x0B\f\r"}
-_POSIX = {"Alpha": "a-zA-Z", "Digit": "0-9", "Alnum": "a-zA-Z0-9", "Upper": "A-Z", "Lower": "a-z", "Space": _CLASSES["s"]}
+_POSIX = {
+    "Alpha": "a-zA-Z",
+    "Digit": "0-9",
+    "Alnum": "a-zA-Z0-9",
+    "Upper": "A-Z",
+    "Lower": "a-z",
+    "Space": _CLASSES["s"],
+}
 _POSIX["Punct"] = r"!-/:-@\[-`{-~"
 _PIECE = re.compile(r"\\Q.*?(?:\\E|$)|\\[pP]\{\w+\}|\\.|\[\^?\]?|\(\?<(?=\w)|.", re.DOTALL)
 _BEYOND_SAIL = re.compile(r"\(\?(?:<?[=!]|>)|\\[1-9Z]|(?<!\\)[*+?}]\+")
@@ -68,7 +75,9 @@ def _replace(text: str, pattern: str, by: str, position: int = 1) -> str:
 
 def _extract_all(text: str, pattern: str, group: int = 1) -> list[str]:
     if group > _compiled(pattern).groups:
-        raise error("SparkRuntimeException", "INVALID_PARAMETER_VALUE.REGEX_GROUP_INDEX", f"{pattern!r} has no group {group}.")
+        raise error(
+            "SparkRuntimeException", "INVALID_PARAMETER_VALUE.REGEX_GROUP_INDEX", f"{pattern!r} has no group {group}."
+        )
     return [match[group] or "" for match in _compiled(pattern).finditer(text)]
 
 
@@ -136,13 +145,26 @@ def _json_path(text: str, path: str) -> str | None:
     for dotted, named, index in steps:
         several |= index == "*"
         if index:
-            found = [each for value in found if isinstance(value, list) for each in (value if index == "*" else value[int(index) :][:1])]
+            found = [
+                each
+                for value in found
+                if isinstance(value, list)
+                for each in (value if index == "*" else value[int(index) :][:1])
+            ]
         else:
-            found = [value[dotted or named] for value in found if isinstance(value, dict) and value.get(dotted or named) is not None]
+            found = [
+                value[dotted or named]
+                for value in found
+                if isinstance(value, dict) and value.get(dotted or named) is not None
+            ]
     if not found or not path.startswith("$"):
         return None
     value = found if len(found) > 1 else found[0]
-    return value if isinstance(value, str) and not several else json.dumps(value, separators=(",", ":"), ensure_ascii=False)
+    return (
+        value
+        if isinstance(value, str) and not several
+        else json.dumps(value, separators=(",", ":"), ensure_ascii=False)
+    )
 
 
 @define("get_json_object")
@@ -156,7 +178,9 @@ def _parsed(c: Call) -> Expr:
     kind = D.stored(T._parse_datatype_json_string(text) if text.lstrip().startswith("{") else parse_type(text))
     if c.name == "from_json" and len(c.args) > 2 and any(key.startswith("allow") for key, _ in c.constant(2)):
         raise refusal("from_json with an option that allows more than JSON")
-    found = c.sail(c.name, c.cast(c.args[0], D.STRING), literal(kind.json() if c.name == "from_json" else text), *c.args[2:])
+    found = c.sail(
+        c.name, c.cast(c.args[0], D.STRING), literal(kind.json() if c.name == "from_json" else text), *c.args[2:]
+    )
     return found.but(nullable=True, label="entries" if isinstance(kind, T.MapType) else "")
 
 
@@ -169,5 +193,3 @@ def _raise_error(c: Call) -> Expr:
 def _assert_true(c: Call) -> Expr:
     message = c.args[1] if len(c.args) > 1 else literal(f"'{c.args[0].label}' is not true!")
     return c.sql("CASE WHEN NOT coalesce($0, false) THEN raise_error($1) END", c.args[0], message)
-
-

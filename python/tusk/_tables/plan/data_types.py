@@ -123,7 +123,9 @@ def _wider_nested(left: T.DataType, right: T.DataType, ansi: bool) -> T.DataType
     kinds = [wider(a.dataType, b.dataType, ansi) for a, b in zip(left, right)]
     if len(left) != len(right) or any(kind is None for kind in kinds):
         return None
-    return T.StructType([T.StructField(a.name, kind, a.nullable or b.nullable) for a, b, kind in zip(left, right, kinds)])
+    return T.StructType(
+        [T.StructField(a.name, kind, a.nullable or b.nullable) for a, b, kind in zip(left, right, kinds)]
+    )
 
 
 def wider(left: T.DataType, right: T.DataType, ansi: bool) -> T.DataType | None:

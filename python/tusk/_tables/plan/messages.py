@@ -11,8 +11,8 @@ from pyspark.sql import types as T
 from pyspark.sql.connect import proto
 from pyspark.sql.connect.types import pyspark_types_to_proto_types
 
-from tusk._tables.plan.data_types import stored
-from tusk._tables.plan.expressions import Expr, PythonFunction, SortKey
+from tusk._tables.plan.data_types import NESTED, stored
+from tusk._tables.plan.expressions import Expr, PythonFunction, SortKey, literal, sail_cast
 from tusk._tables.python_functions import arrow_function
 
 _LITERAL_FIELDS = {
@@ -108,6 +108,8 @@ class ExpressionWriter:
         kind, value = expr.kind, expr.value
         if kind == "column":
             out.unresolved_attribute.unparsed_identifier = name_of(value)
+        elif kind == "literal" and isinstance(expr.type, NESTED):  # It is null.
+            self.write(sail_cast(literal(None), expr.type), out)
         elif kind == "literal":
             _write_literal(expr, out.literal)
         elif kind == "cast":

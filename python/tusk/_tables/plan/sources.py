@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import weakref
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
@@ -42,14 +43,20 @@ class Source:
     def prepare(self, session: Session) -> None:
         """Is called before each query that reads it."""
 
-    def write(self, scan: Scan, needed: frozenset[int], filters: Sequence[Expr], translation: Translation, out: Any) -> bool:
+    def write(
+        self, scan: Scan, needed: frozenset[int], filters: Sequence[Expr], translation: Translation, out: Any
+    ) -> bool:
         """Makes `out` a relation with the needed columns of the scan. Returns whether Sail will know its size."""
         raise NotImplementedError
 
 
 def conformed(array: Any, kind: pa.DataType) -> Any:
     """Sail has several Arrow types for one of Spark's."""
-    return array if array.type == kind else pa.nulls(len(array), kind) if pa.types.is_null(array.type) else array.cast(kind)
+    if array.type == kind or "null" in re.findall(
+        r": (\w+)", str(kind)
+    ):  # Arrow refuses to cast parts that are always null.
+        return array
+    return pa.nulls(len(array), kind) if pa.types.is_null(array.type) else array.cast(kind)
 
 
 def batch_of(arrays: Sequence[Any], names: Sequence[str], rows: int) -> pa.RecordBatch:
@@ -57,16 +64,22 @@ def batch_of(arrays: Sequence[Any], names: Sequence[str], rows: int) -> pa.Recor
     return pa.RecordBatch.from_arrays(list(arrays) or [pa.repeat(True, rows)], list(names) or ["nothing"])
 
 
-def _read_parts(read: Callable[[int], Iterable[pa.RecordBatch]], numbers: Iterator[pa.RecordBatch]) -> Iterator[pa.RecordBatch]:
+def _read_parts(
+    read: Callable[[int], Iterable[pa.RecordBatch]], numbers: Iterator[pa.RecordBatch]
+) -> Iterator[pa.RecordBatch]:
     for batch in numbers:
         for number in batch.column(0).to_pylist():
             yield from read(number)
 
 
-def write_reader(read: Callable[[int], Iterable[pa.RecordBatch]], parts: int, columns: Sequence[Expr], tasks: int, out: Any) -> None:
+def write_reader(
+    read: Callable[[int], Iterable[pa.RecordBatch]], parts: int, columns: Sequence[Expr], tasks: int, out: Any
+) -> None:
     """Has Sail's tasks call a Python function for each part of the input."""
     fields = [T.StructField(name_of(column.value), column.type) for column in columns]
-    numbers = write_map(partial(_read_parts, read), T.StructType(fields or [T.StructField("nothing", T.BooleanType())]), out).range
+    numbers = write_map(
+        partial(_read_parts, read), T.StructType(fields or [T.StructField("nothing", T.BooleanType())]), out
+    ).range
     numbers.end, numbers.step, numbers.num_partitions = parts, 1, tasks
 
 
@@ -85,21 +98,32 @@ class Numbers(Source):
     def size(self) -> int:
         return 8 * len(self._range)
 
-    def write(self, scan: Scan, needed: frozenset[int], filters: Sequence[Expr], translation: Translation, out: Any) -> bool:
+    def write(
+        self, scan: Scan, needed: frozenset[int], filters: Sequence[Expr], translation: Translation, out: Any
+    ) -> bool:
         at, count = scan.position, max(len(self._range), 1)
         last = call("-", LONG, call("*", LONG, call("+", LONG, at, literal(1)), literal(self._partitions)), literal(1))
         values = [
-            (scan.outputs[0], call("+", LONG, call("*", LONG, at, literal(self._range.step)), literal(self._range.start))),
+            (
+                scan.outputs[0],
+                call("+", LONG, call("*", LONG, at, literal(self._range.step)), literal(self._range.start)),
+            ),
             (scan.partition, sail_cast(call("div", LONG, last, literal(count, LONG)), INT)),
             (scan.file, literal("")),
         ]
         out = translation.columns(needed, values, out)[0].to_df
         out.column_names.append(name_of(at.value))
-        out.input.range.end, out.input.range.step, out.input.range.num_partitions = len(self._range), 1, translation.target.tasks
+        out.input.range.end, out.input.range.step, out.input.range.num_partitions = (
+            len(self._range),
+            1,
+            translation.target.tasks,
+        )
         return False
 
 
-def _read_mapped(path: str, places: Sequence[int], names: Sequence[str], parts: int, part: int) -> Iterator[pa.RecordBatch]:
+def _read_mapped(
+    path: str, places: Sequence[int], names: Sequence[str], parts: int, part: int
+) -> Iterator[pa.RecordBatch]:
     file = pa.ipc.open_file(pa.memory_map(path))
     for at in range(part * file.num_record_batches // parts, (part + 1) * file.num_record_batches // parts):
         batch = file.get_batch(at)
@@ -109,13 +133,21 @@ def _read_mapped(path: str, places: Sequence[int], names: Sequence[str], parts: 
 class Memory(Source):
     """Rows in the program's process. Many of them lie in a file in memory, which Sail's process maps too."""
 
-    def __init__(self, table: pa.Table | None, schema: T.StructType, partitions: int = 1, has_size: bool = False) -> None:
+    def __init__(
+        self, table: pa.Table | None, schema: T.StructType, partitions: int = 1, has_size: bool = False
+    ) -> None:
         self.schema, self._partitions, self.has_size = schema, partitions, has_size
         rows, kinds = 0 if table is None else len(table), [arrow_type(field.dataType) for field in schema]
-        arrays = [pa.array([], kind) if table is None else conformed(table.column(at), kind) for at, kind in enumerate(kinds)]
+        arrays = [
+            pa.array([], kind) if table is None else conformed(table.column(at), kind) for at, kind in enumerate(kinds)
+        ]
         unit = max(1, min(rows // partitions, 1024))  # The partitions are those of SparkContext.parallelize.
         cuts = [at * -(-rows // unit) // partitions * unit for at in range(1, partitions)]
-        places = [np.arange(rows), np.searchsorted(cuts, np.arange(rows), "right").astype(np.int32), pa.repeat("", rows)]
+        places = [
+            np.arange(rows),
+            np.searchsorted(cuts, np.arange(rows), "right").astype(np.int32),
+            pa.repeat("", rows),
+        ]
         self._table = pa.Table.from_arrays([*arrays, *places], [f"c{at}" for at in range(len(arrays) + 3)])
         self._bytes, self._path, self._session, self._uploaded = self._table.nbytes, "", None, None
         if self._bytes > INLINE_BYTES:
@@ -138,7 +170,9 @@ class Memory(Source):
     def prepare(self, session: Session) -> None:
         self._session = session  # type: ignore[assignment]
 
-    def write(self, scan: Scan, needed: frozenset[int], filters: Sequence[Expr], translation: Translation, out: Any) -> bool:
+    def write(
+        self, scan: Scan, needed: frozenset[int], filters: Sequence[Expr], translation: Translation, out: Any
+    ) -> bool:
         every = [*scan.outputs, scan.position, scan.partition, scan.file]
         places = [at for at, column in enumerate(every) if column.value in needed] or [len(scan.outputs)]
         names, target = [name_of(every[at].value) for at in places], translation.target

@@ -157,7 +157,9 @@ class Translation:
             for condition in filters
             if condition.columns <= old.keys()
         ]
-        out, needed = self.columns(needed, node.values, out)
+        # Without an alias Sail would find the old numbers below, where a subquery means those of the outer query.
+        out.subquery_alias.alias = name_of(node.values[0][0].value) if node.values else "nothing"
+        out, needed = self.columns(needed, node.values, out.subquery_alias.input)
         self.node(node.children[0], needed, out, below)
 
     def _filter(self, node: nodes.Filter, needed: Needed, out: Any, filters: Sequence[Expr]) -> None:
@@ -195,7 +197,9 @@ class Translation:
         self.node(left, needed, out.left, filters if how in ("inner", "left", "semi", "anti") else ())
         self.node(right, needed, out.right, filters if how in ("inner", "right") else ())
         # Sail keeps the left side in memory, unless it knows that the right one is smaller.
-        if not (self._has_statistics or node.lateral or how in ("semi", "anti")) and self._size(left) > self._size(right):
+        # It finds the conditions for tables with commas between them only in the order in which they were written.
+        fixed = node.lateral or how in ("semi", "anti") or node.condition is None
+        if not (self._has_statistics or fixed) and self._size(left) > self._size(right):
             first = proto.Relation()
             first.CopyFrom(out.left)
             out.left.CopyFrom(out.right)

@@ -127,7 +127,10 @@ class ClientExpressions:
         return Syntax("cast", (kind, message.eval_mode == message.EVAL_MODE_TRY), [self.one(message.expr)])
 
     def _sort_order(self, message: Any) -> Syntax:
-        direction = message.direction != message.SORT_DIRECTION_DESCENDING, message.null_ordering != message.SORT_NULLS_LAST
+        direction = (
+            message.direction != message.SORT_DIRECTION_DESCENDING,
+            message.null_ordering != message.SORT_NULLS_LAST,
+        )
         return Syntax("sort", direction, [self.one(message.child)])
 
     def _lambda_function(self, message: Any) -> Syntax:

@@ -115,7 +115,9 @@ class ExpressionParser(TypeParser):
         elif word == "IN":
             values = left.args if left.kind == "call" and left.value.name == "struct" else [left]
             query = self.subquery()
-            test = Syntax("subquery", ("in", query), values) if query else call("in", left, *self.listed(self.expression))
+            test = (
+                Syntax("subquery", ("in", query), values) if query else call("in", left, *self.listed(self.expression))
+            )
         elif quantifier := self.accept("ANY", "SOME", "ALL"):
             tests = [call(word.lower(), left, pattern) for pattern in self.listed(self.expression)]
             test, *others = [call("not", test) if negated else test for test in tests]
@@ -216,7 +218,9 @@ class ExpressionParser(TypeParser):
         if key == "X" and following.kind == "string":
             digits = self.string()
             try:
-                return resolved(literal(bytes.fromhex("0" * (len(digits) % 2) + digits), BINARY, f"X'{digits.upper()}'"))
+                return resolved(
+                    literal(bytes.fromhex("0" * (len(digits) % 2) + digits), BINARY, f"X'{digits.upper()}'")
+                )
             except ValueError:
                 raise error("ParseException", "INVALID_TYPED_LITERAL", f"X'{digits}' is not hexadecimal.") from None
         if key == "INTERVAL" and (following.kind in ("string", "number") or self._sees_amount()):
@@ -234,7 +238,9 @@ class ExpressionParser(TypeParser):
 
     def _sees_amount(self) -> bool:
         sign = self.peek().key in ("-", "+")
-        return self.peek(sign).kind in ("number", "string") and self.peek(sign + 1).key.removesuffix("S") in literals.UNITS
+        return (
+            self.peek(sign).kind in ("number", "string") and self.peek(sign + 1).key.removesuffix("S") in literals.UNITS
+        )
 
     def _interval(self) -> Syntax:
         if not self._sees_amount():
@@ -272,7 +278,11 @@ class ExpressionParser(TypeParser):
             unit = self.string() if self.peek().kind == "string" else self.identifier()
             self.next()
             return call("extract", _text(unit), self.expression())
-        if function in _WITH_UNIT and self.peek().key in (*literals.UNITS, "QUARTER", "DAYOFYEAR") and self.peek(1).key == ",":
+        if (
+            function in _WITH_UNIT
+            and self.peek().key in (*literals.UNITS, "QUARTER", "DAYOFYEAR")
+            and self.peek(1).key == ","
+        ):
             start, (unit, *args) = self.at, self.separated(self.expression)
             if len(args) == 2:
                 return call("timestampadd" if "add" in function else "timestampdiff", _text(unit.value.parts[0]), *args)
@@ -296,7 +306,13 @@ class ExpressionParser(TypeParser):
             self.expect(")")
             return worded
         distinct = self.peek(1).key not in (")", ",") and self.accept("DISTINCT", "ALL") == "DISTINCT"
-        args = [] if self.sees(")") else self.separated(self._argument) if word.lower() != "struct" else self.separated(self.named_expression)
+        args = (
+            []
+            if self.sees(")")
+            else self.separated(self._argument)
+            if word.lower() != "struct"
+            else self.separated(self.named_expression)
+        )
         nulls = self.accept("IGNORE NULLS")
         self.expect(")")
         within, where = [], None

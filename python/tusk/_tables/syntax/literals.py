@@ -14,7 +14,11 @@ from tusk._tables.syntax.type_names import DAY_TIME_FIELDS, YEAR_MONTH_FIELDS, i
 from tusk._tables.value_text import MICROS, text_of
 
 _SUFFIXES = {"Y": (D.BYTE, 7), "S": (D.SHORT, 15), "L": (D.LONG, 63)}
-_OTHER_UNITS = {"WEEK": ("DAY", 7), "MILLISECOND": ("SECOND", Decimal("0.001")), "MICROSECOND": ("SECOND", Decimal("1e-6"))}
+_OTHER_UNITS = {
+    "WEEK": ("DAY", 7),
+    "MILLISECOND": ("SECOND", Decimal("0.001")),
+    "MICROSECOND": ("SECOND", Decimal("1e-6")),
+}
 UNITS = {*DAY_TIME_FIELDS, *YEAR_MONTH_FIELDS, *_OTHER_UNITS}
 
 
@@ -28,7 +32,9 @@ def decimal_literal(value: Decimal) -> Expr:
     scale = max(-int(exponent), 0)
     precision = max(len(digits) + max(int(exponent), 0), scale, 1)
     if precision > D.MAX_PRECISION:
-        raise error("ArithmeticException", "DECIMAL_PRECISION_EXCEEDS_MAX_PRECISION", f"{value} has more than 38 digits.")
+        raise error(
+            "ArithmeticException", "DECIMAL_PRECISION_EXCEEDS_MAX_PRECISION", f"{value} has more than 38 digits."
+        )
     return labelled(value, T.DecimalType(precision, scale))
 
 

@@ -76,7 +76,9 @@ class QueryParser(ExpressionParser):
             raise refusal("SELECT TRANSFORM ... USING")
         distinct = self.accept("DISTINCT", "ALL") == "DISTINCT"
         items = self.separated(self.named_expression)
-        select = Select(items, self._from() if source is None and self.accept("FROM") else source, distinct, hints=hints)
+        select = Select(
+            items, self._from() if source is None and self.accept("FROM") else source, distinct, hints=hints
+        )
         if self.accept("WHERE"):
             select.where = self.expression()
         if self.accept("GROUP BY"):
@@ -131,7 +133,11 @@ class QueryParser(ExpressionParser):
             lateral = bool(self.accept("LATERAL"))
             relation = self._joins(Relation("join", ("inner", None, lateral), [relation, self._table()]))
         while self.accept("LATERAL VIEW"):
-            outer, function, table = bool(self.accept("OUTER")), self.expression(), self.optional_alias() if not self.sees("AS") else ""
+            outer, function, table = (
+                bool(self.accept("OUTER")),
+                self.expression(),
+                self.optional_alias() if not self.sees("AS") else "",
+            )
             first = self.optional_alias()
             columns = [first, *(self.separated(self.identifier) if self.accept(",") else ())] if first else []
             relation = Relation("view", (function, outer, table, columns), [relation])
@@ -145,14 +151,18 @@ class QueryParser(ExpressionParser):
                 on = self.expression() if word == "ON" else self.listed(self.identifier) if word else None
                 relation = Relation("join", (_JOINS[words], "natural" if natural else on, lateral), [relation, right])
             elif word := self.accept("PIVOT", "UNPIVOT"):
-                relation = self._aliased(Relation(word.lower(), self._pivot() if word == "PIVOT" else self._unpivot(), [relation]))
+                relation = self._aliased(
+                    Relation(word.lower(), self._pivot() if word == "PIVOT" else self._unpivot(), [relation])
+                )
             else:
                 return relation
 
     def _pivot(self) -> tuple:
         self.expect("(")
         aggregates, _ = self.separated(self.named_expression), self.expect("FOR")
-        column = tree.call("struct", *self.listed(self.expression)) if self.sees("(") else tree.name(*self.dotted_name())
+        column = (
+            tree.call("struct", *self.listed(self.expression)) if self.sees("(") else tree.name(*self.dotted_name())
+        )
         _, values, _ = self.expect("IN"), self.listed(self.named_expression), self.expect(")")
         return aggregates, column, values
 
@@ -166,7 +176,9 @@ class QueryParser(ExpressionParser):
 
     def _row(self) -> list[Syntax]:
         row = self.expression()
-        return list(row.args) if row.kind == "call" and row.value.name == "struct" and self.peek(-1).key == ")" else [row]
+        return (
+            list(row.args) if row.kind == "call" and row.value.name == "struct" and self.peek(-1).key == ")" else [row]
+        )
 
     def _table(self) -> Relation:
         if query := self.subquery():
@@ -185,12 +197,18 @@ class QueryParser(ExpressionParser):
             if self.sees("BUCKET"):
                 raise refusal("TABLESAMPLE by buckets")
             amount, unit, _ = self.expression(), self.expect("ROWS", "PERCENT").lower(), self.expect(")")
-            relation = Relation("sample", (unit, amount, self.enclosed(self.integer) if self.accept("REPEATABLE") else None), [relation])
+            relation = Relation(
+                "sample", (unit, amount, self.enclosed(self.integer) if self.accept("REPEATABLE") else None), [relation]
+            )
         return self._aliased(relation)
 
     def _aliased(self, relation: Relation) -> Relation:
         name = self.optional_alias()
-        return Relation("alias", (name, self.listed(self.identifier) if self.sees("(") else []), [relation]) if name else relation
+        return (
+            Relation("alias", (name, self.listed(self.identifier) if self.sees("(") else []), [relation])
+            if name
+            else relation
+        )
 
 
 @functools.lru_cache(1024)

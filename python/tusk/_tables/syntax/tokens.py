@@ -99,7 +99,10 @@ class Tokens:
 
     def unexpected(self) -> Exception:
         token = self.peek()
-        line, column = self.text.count("\n", 0, token.start) + 1, token.start - self.text.rfind("\n", 0, token.start) - 1
+        line, column = (
+            self.text.count("\n", 0, token.start) + 1,
+            token.start - self.text.rfind("\n", 0, token.start) - 1,
+        )
         near = "end of input" if token.kind == "end" else f"'{token.text[:60]}'"
         text = f"Syntax error at or near {near}. SQLSTATE: 42601 (line {line}, pos {column})"
         return error("ParseException", "PARSE_SYNTAX_ERROR", text)
