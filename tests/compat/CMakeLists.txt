@@ -10,3 +10,4 @@ tusk_shell_test(compat.linearizable linearizable_test.sh LABELS compat TIMEOUT 2
 tusk_shell_test(compat.same_as_pyspark same_as_pyspark_test.sh LABELS compat TIMEOUT 300)
 tusk_shell_test(compat.java_mapreduce java_mapreduce_test.sh LABELS compat TIMEOUT 300)
 tusk_shell_test(compat.spark spark_test.sh LABELS compat TIMEOUT 900)
+tusk_shell_test(compat.tables tables_test.sh LABELS compat TIMEOUT 300)

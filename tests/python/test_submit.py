@@ -26,7 +26,16 @@ WITH_FILES = """
         print("printed in a task")
         return helper.WORD, open(SparkFiles.get("note")).read(), open(SparkFiles.get("tree/leaf")).read()
     print(*sc.range(1).map(look).first(), sc.getConf().get("spark.own"), sc.getConf().get("tusk.job.mode"), sys.argv[1:])
+    from pyspark.errors import PySparkRuntimeError
+    from pyspark.ml import Pipeline
+    from tusk._tables.requirements import problem
     for use in (lambda: spark.read, lambda: F.col("a"), StructType):
+        try:
+            use()
+            print(not problem())
+        except PySparkRuntimeError as error:
+            print(bool(problem()) and problem() in str(error))
+    for use in (Pipeline, lambda: spark.readStream):
         try:
             use()
         except NotImplementedError as error:
@@ -90,7 +99,7 @@ class Submit(WithFolder):
             self.write("n", "read") + "#note",
         )
         options += ("--archives", f"{archive}#tree", "--conf", "spark.own=a=b", "--mode", "disk")
-        self.expect(self.submit(WITH_FILES, *options), 3, "help read green a=b disk ['--own', 'a b']\n" + "True\n" * 3)
+        self.expect(self.submit(WITH_FILES, *options), 3, "help read green a=b disk ['--own', 'a b']\n" + "True\n" * 5)
 
     @unittest.skipUnless(ON_CLUSTER, "it needs a cluster")
     def test_cluster_deploy_mode(self):
