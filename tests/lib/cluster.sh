@@ -77,7 +77,8 @@ eventually() {
   done
 }
 
-free_base_port() { "$(dirname "${BASH_SOURCE[0]}")/../../scripts/free_base_port"; }
+scripts_folder=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../scripts" && pwd)  # A test may change its folder.
+free_base_port() { "$scripts_folder/free_base_port"; }
 
 # start_cluster [options of tusk cluster start]: sets $cluster (its folder), HADOOP_CONF_DIR.
 start_cluster() {
