@@ -20,6 +20,7 @@ expect_contains "$failure" no_such_table
 
 start_cluster --workers 3 -D dfs.replication=1
 submit=(tusk submit --conf spark.tusk.sql.smallInput=0)  # Even these small files are then read on the workers.
+submit+=(--conf "spark.executorEnv.TUSK_SQL_PACKAGES=$TUSK_SQL_PACKAGES")
 home=/user/${HADOOP_USER_NAME:-$(id -un)}
 tusk dfs -mkdir -p "$home" /course
 tusk dfs -put sales.csv "$home"
