@@ -12,7 +12,7 @@ class _AttributeError(AttributeError):
 class PySparkException(_Replaceable):
     """The base of all exceptions here. Once tables are used, each is also the DataFrame client's class of its name."""
 
-    __init__, __str__ = Exception.__init__, Exception.__str__
+    __init__, __str__ = Exception.__init__, Exception.__str__  # type: ignore[assignment]
     _errorClass = _messageParameters = None
 
 

@@ -42,7 +42,7 @@ class Executor:
     def __init__(self, session: Session, first: Server) -> None:
         context = session.context
         self._session, self._servers, self._lock = session, {(1, False): first}, threading.Lock()
-        self.small_bytes = keys.size(context._conf, "spark.tusk.sql.smallInput", "8m", "b")
+        self.small_bytes: int = keys.size(context._conf, "spark.tusk.sql.smallInput", "8m", "b")
         on_workers = context._on_cluster and keys.is_true(context._conf, "spark.tusk.sql.useWorkers", True)
         self._parallel = Target(min(context.defaultParallelism, 64), False, on_workers)
         first.remove_at_end(session.scratch.uri)

@@ -73,12 +73,12 @@ def _without_renaming(plan: str) -> str:
 
 def sails_plan(text: str, heading: str, node: nodes.Node, scans: Sequence[nodes.Scan]) -> str:
     """Takes one section of Sail's extended explanation, in which column 7 is c7 at first and then has another number."""
-    labels = {}
+    labels: dict[str, str] = {}
     for each in nodes.all_nodes(node):
         made = [pair[0] for pair in getattr(each, "values", ())] + list(getattr(each, "outputs", ()))
         labels.update((name_of(column.value), column.label) for column in made)
     labels.update((name_of(column.value), column.label) for scan in scans for column in (*scan.outputs, scan.position))
-    names = {}
+    names: dict[str, str] = {}
     for old, new in re.findall(r"(c\d+|#\d+) AS (#\d+)", text)[::-1] * 3:
         if old[0] == "c" or old in names:
             names[new] = names.get(old, old)

@@ -35,7 +35,8 @@ class _TaskOutput(io.RawIOBase):
 def write_rows(schema: T.StructType, wraps: bool, task: Task, records: Iterable[Any]) -> None:
     """A sink. The engine stores the bytes, and commits the folder."""
     task.ask("create", f"part-{task.partition:05}.parquet", {})
-    rows, verify = ((value,) for value in records) if wraps else iter(records), T._make_type_verifier(schema)
+    rows: Iterator[Any] = iter(zip(records) if wraps else records)
+    verify = T._make_type_verifier(schema)
     target = pa.schema([(f"c{at}", arrow_type(field.dataType)) for at, field in enumerate(schema)])
     with io.BufferedWriter(_TaskOutput(task), 1 << 16) as stream, pq.ParquetWriter(stream, target) as writer:
         while batch := list(itertools.islice(rows, BATCH_ROWS)):

@@ -40,7 +40,7 @@ def python_values(array: Any) -> list[Any]:
     if isinstance(array, pa.ChunkedArray):
         return [value for chunk in array.chunks for value in python_values(chunk)]
     if pa.types.is_struct(array.type):
-        rows = list(zip(*map(python_values, array.flatten()))) or [()] * len(array)
+        rows: list[Any] = list(zip(*map(python_values, array.flatten()))) or [()] * len(array)
     elif pa.types.is_nested(array.type):
         offsets = array.offsets.to_pylist()
         values = python_values(array.values.slice(offsets[0], offsets[-1] - offsets[0]))
@@ -81,7 +81,7 @@ def _calendar(months: int, days: int, micros: int) -> str:
 
 def _interval(value: Any, kind: T.DataType) -> str:
     if isinstance(kind, T.CalendarIntervalType):
-        return _calendar(*value[:2], value.nanoseconds // 1000 if hasattr(value, "nanoseconds") else value[2])
+        return _calendar(*value)
     if isinstance(kind, T.DayTimeIntervalType):
         text = _day_time(value, kind)
     else:

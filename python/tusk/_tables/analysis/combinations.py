@@ -9,7 +9,6 @@ from pyspark.sql import types as T
 from tusk._tables.analysis.frames import Field, Frame
 from tusk._tables.analysis.projections import Columns, Groups, Item, columns_of, distinct, filtered, project, row_number
 from tusk._tables.analysis.resolver import Resolver
-from tusk._tables.analysis.subqueries import simplified
 from tusk._tables.errors import analysis_error, quoted, refusal
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan import nodes
@@ -39,7 +38,7 @@ def join(resolver: Resolver, left: Frame, right: Frame, how: str, on: Syntax | S
     sides = [[field._replace(side=frame) for field in frame.fields] for frame in (left, right)]
     both, pairs = Frame(left.node, [*sides[0], *sides[1]], (), [*left.hidden, *right.hidden]), []
     if on is None or isinstance(on, Syntax):
-        condition = on and simplified(resolver.within(both).condition(on))
+        condition = on and resolver.within(both).condition(on)
     else:
         pairs = [[resolver.within(None, side).scope.field(Name((name,))) for side in sides] for name in on]
         condition = joined("and", [resolver.call("=", a.column, b.column) for a, b in pairs])

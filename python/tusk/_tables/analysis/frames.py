@@ -97,7 +97,7 @@ class Frame:
         return Frame(nodes.Renumber(self.node, list(new.values()), layout), fields, [self])
 
     def distance_to(self, ancestor: Frame) -> int | None:
-        level, seen, distance = [self], set(), 0
+        level, seen, distance = [self], set[int](), 0
         while level:
             if any(frame is ancestor for frame in level):
                 return distance

@@ -9,7 +9,6 @@ from pyspark.sql import types as T
 
 from tusk._tables.analysis.frames import Field, Frame
 from tusk._tables.analysis.resolver import LATERAL_ALIAS, Resolver
-from tusk._tables.analysis.subqueries import simplified
 from tusk._tables.errors import analysis_error, refusal
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan import nodes
@@ -215,7 +214,7 @@ def project(resolver: Resolver, frame: Frame, items: Sequence[Item]) -> Frame:
 
 def filtered(resolver: Resolver, frame: Frame, condition: Expr) -> Frame:
     columns = columns_of(resolver, frame)
-    condition = columns.plain(simplified(condition))
+    condition = columns.plain(condition)
     return frame.over(nodes.Filter(columns.node, condition))
 
 
@@ -273,7 +272,7 @@ def coalesce(resolver: Resolver, frame: Frame, count: int) -> Frame:
         )
     merged = (
         literal(0)
-        if count == 1
+        if count == 1 or layout.partition is None
         else resolver.sql(f"((($0 + 1L) * {count} - 1) div {layout.partitions})::int", layout.partition)
     )
     (column,) = columns.of([merged], [True])

@@ -44,7 +44,8 @@ def table_function(resolver: Resolver, call: Syntax) -> Frame:
     resolver = resolver.within(None)
     if call.kind == "call" and call.value.name.lower() == "range":
         numbers = [resolver.constant(resolver.resolve(arg)) for arg in call.args]
-        start, end, step, count = [*[0] * (len(numbers) == 1), *numbers, *[1, None][max(len(numbers), 2) - 2 :]]
+        numbers = [0, *numbers] if len(numbers) == 1 else numbers
+        start, end, step, count = numbers + [1, None][len(numbers) - 2 :]
         return Frame.of(Numbers(start, end, step, count or resolver.session.context.defaultParallelism))
     if (generator := resolver.resolve(call)).kind != "generator":
         raise refusal(f"The table function {generator.label}")
@@ -155,7 +156,19 @@ class QueryPlanner:
         resolver = self._resolver.within(frame).but(windows=select.windows)
         if select.where is not None:
             frame = P.filtered(resolver, frame, resolver.condition(select.where))
-        items = P.items_of(resolver, select.items)
+        # A key is resolved once: two lambdas are never equal, and a time window can be used by the name `window`.
+        known = [
+            (key, resolver.resolve(key)) for key in (select.grouping or tree.Grouping([])).keys if _is_time_window(key)
+        ]
+        if known:
+            resolver = resolver.within(frame, frame.fields, [Field("window", known[0][1])])
+        items = P.items_of(resolver, [_replaced(item, known) for item in select.items])
+        if len(items) == len(select.items):
+            known += [
+                (each.args[0] if each.kind == "alias" else each, item.expr)
+                for each, item in zip(select.items, items)
+                if "lambda" in item.expr.kinds
+            ]
         items = [
             item
             if item.names or item.expr.kind in ("column", "generator")
@@ -177,7 +190,7 @@ class QueryPlanner:
         )
         inputs_first, outputs_first = (
             resolver.within(frame, frame.fields, outputs),
-            resolver.within(frame, outputs, frame.fields),
+            resolver.within(frame, outputs, *resolver.scope.levels),
         )
         outputs_first = outputs_first.but(inputs=inputs_first)
         having, qualify = (item and outputs_first.condition(item) for item in (select.having, select.qualify))
@@ -189,7 +202,7 @@ class QueryPlanner:
             groups = P.Groups(
                 resolver,
                 frame,
-                exprs or [_by_position(key, items) or inputs_first.resolve(key) for key in by.keys],
+                exprs or [_by_position(key, items) or inputs_first.resolve(_replaced(key, known)) for key in by.keys],
                 by.sets,
             )
             items = [
@@ -313,6 +326,15 @@ class QueryPlanner:
             if value[0] == "rows"
             else reshaping.sample(self._resolver, frame, 0.0, float(amount) / 100, seed, False, False)
         )
+
+
+def _is_time_window(item: Syntax) -> bool:
+    return item.kind == "call" and item.value.name.lower() in ("window", "session_window")
+
+
+def _replaced(item: Syntax, known: Sequence[tuple[Syntax, Expr]]) -> Syntax:
+    found = next((expr for syntax, expr in known if syntax == item), None)
+    return tree.resolved(found) if found else item._replace(args=[_replaced(arg, known) for arg in item.args])
 
 
 def _by_position(item: Syntax, items: Sequence[Item]) -> Expr | None:

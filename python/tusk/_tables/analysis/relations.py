@@ -103,7 +103,7 @@ class RelationPlanner:
         )
 
     def _local_relation(self, message: Any) -> Frame:
-        table = pa.ipc.open_stream(message.data).read_all() if message.HasField("data") else None
+        table: Any = pa.ipc.open_stream(message.data).read_all() if message.HasField("data") else None
         schema = (
             schema_of(message.schema) if message.schema else from_arrow_schema(table.schema, prefer_timestamp_ntz=True)
         )  # type: ignore[union-attr]

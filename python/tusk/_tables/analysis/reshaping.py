@@ -101,7 +101,7 @@ def sample(resolver: Resolver, frame: Frame, low: float, high: float, seed: int,
             )
         return P.filtered(resolver, frame, within.sql("$0 >= $1 AND $0 < $2", draw, literal(low), literal(high)))
     # A row comes as often as Poisson's distribution says: the number of its steps that the draw is above.
-    steps, total = [], 0.0
+    steps, total = list[Expr](), 0.0
     while total < 1 - 1e-9 and high > 0:
         total += math.exp(len(steps) * math.log(high) - high - math.lgamma(len(steps) + 1))
         steps.append(literal(total))

@@ -145,7 +145,7 @@ class Resolver:
     def _name(self, item: Syntax) -> Expr:
         name: Name = item.value
         if name.frame is None and name.parts[0].lower() in self._variables:
-            found, count = self._variables[name.parts[0].lower()], 1
+            found, count = self._variables[name.parts[0].lower()].but(given_name=name.parts[0]), 1
         elif match := self.scope.find(name, self._prefer):
             found, count = _named(match[0], name.parts[match[1] - 1]), match[1]
         elif len(name.parts) == 1 and name.parts[0].lower() in _WITHOUT_PARENTHESES:
@@ -297,6 +297,9 @@ class Resolver:
         ends = [self.resolve(end) if isinstance(end, Syntax) else end for end in ends]
         if offset := re.match(r"(lag|lead)\(", function.label):
             ends = [literal(next(function.parts("ranking")).args[1].value * (-1 if offset[1] == "lag" else 1))] * 2
+        label = _window_label(keys, order, rows, ends)
+        if not rows and order and order[0].expr.type == D.DATE and any(getattr(end, "type", 0) in (D.INT, D.LONG) for end in ends):
+            order = [order[0]._replace(expr=self.call("unix_date", order[0].expr)), *order[1:]]
         frame = None if ranks else (rows, *(self._bound(end, None if rows else order[0].expr.type) for end in ends))
         sorted_keys = [key for key in order if not key.expr.is_constant] or order[:1]
         found = function.rewritten(
@@ -304,13 +307,11 @@ class Resolver:
         )
         if "window" not in found.kinds:
             raise analysis_error("UNSUPPORTED_EXPR_FOR_WINDOW", f'"{function.label}" is no function for a window.')
-        return _fresh(found, f"{function.label} OVER ({_window_label(keys, order, rows, ends)})")
+        return _fresh(found, f"{function.label} OVER ({label})")
 
     def _bound(self, end: Any, key_type: T.DataType | None) -> Any:
         if not isinstance(end, Expr):
             return end
-        if key_type == D.DATE and isinstance(end.type, T.IntegralType):
-            return literal(self.constant(end) * 86_400_000_000, D.DAY_TIME)
         end = self.cast(end, key_type) if isinstance(key_type, T.NumericType) else end
         return literal(value, end.type) if (value := self.constant(end)) != 0 else 0
 

@@ -48,7 +48,7 @@ def subquery(resolver: Resolver, kind: str, plan: Callable[[], Frame], values: S
     def equal(frame: Frame) -> Expr:
         return joined("and", [resolver.call("=", value, column) for value, column in zip(values, frame.columns)])
 
-    # Where no row is equal, IN is null if one might be. A filter that does not negate it needs only `found`.
+    # NOT IN holds only if no row might be equal. As in Spark, neither it nor IN is ever null.
     found, other = _exists(frame.node, equal(frame)), plan()
     if len(values) > 1:
         unknown = _exists(other.node, test("isnull", equal(other)))
@@ -56,15 +56,4 @@ def subquery(resolver: Resolver, kind: str, plan: Callable[[], Frame], values: S
         any_row = test("and", test("isnull", values[0]), _has_rows(plan(), literal(True)))
         unknown = test("or", _has_rows(other, test("isnull", other.columns[0])), any_row)
     label = f"({values[0].label} IN (listquery()))"
-    return test("or", found, test("and", unknown, literal(None, BOOLEAN))).but(
-        label=label, when_true=found, when_false=test("and", test("not", found), test("not", unknown))
-    )
-
-
-def simplified(condition: Expr) -> Expr:
-    """A filter treats null as false, which lets Sail run IN and NOT IN as joins."""
-    if condition.kind == "call" and condition.value == "not" and hasattr(condition.args[0], "when_false"):
-        return condition.args[0].when_false  # type: ignore[attr-defined]
-    if hasattr(condition, "when_true") or condition.kind != "call" or condition.value not in ("and", "or"):
-        return getattr(condition, "when_true", condition)
-    return condition.with_args([simplified(arg) for arg in condition.args])
+    return found.but(label=label, negation=test("and", test("not", found), test("not", unknown)))

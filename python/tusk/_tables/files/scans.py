@@ -113,6 +113,10 @@ class _Calls(Source):
 class Files(Source):
     """The files are those that were there when the program called `read`, unless it is `live`, as a table is."""
 
+    data_schema: T.StructType
+    partition_schema: T.StructType
+    _plain_files: dict[Split, bool]
+
     def __init__(
         self,
         session: Session,
@@ -151,7 +155,7 @@ class Files(Source):
 
     def _take(self, files: Sequence[File]) -> None:
         if files != getattr(self, "files", None):
-            self.files, self._read_here = files, {}
+            self.files, self._plain_files = files, {}
             self._parts = self._planned(files)
 
     def _planned(self, files: Sequence[File]) -> list[Part]:
@@ -229,9 +233,9 @@ class Files(Source):
         )
 
     def _is_plain(self, split: Split) -> bool:
-        if split not in self._read_here:
-            self._read_here[split] = self.format.is_plain(split, self.data_schema)  # type: ignore[attr-defined]
-        return self._read_here[split]
+        if split not in self._plain_files:
+            self._plain_files[split] = self.format.is_plain(split, self.data_schema)  # type: ignore[attr-defined]
+        return self._plain_files[split]
 
     def write(
         self, scan: nodes.Scan, needed: frozenset[int], filters: Sequence[Expr], translation: Translation, out: Any

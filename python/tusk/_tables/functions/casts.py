@@ -91,7 +91,7 @@ def _to_string(c: Call, expr: Expr) -> Expr:
         template = """CASE WHEN $0 = 0 OR abs($0) >= 1e-3 AND abs($0) < 1e7 OR isnan($0) THEN $1
             WHEN abs($0) = double('inf') THEN if($0 > 0, 'Infinity', '-Infinity')
             ELSE if($0 < 0, '-', '') || sail_regexp_replace(sail_regexp_replace($2, '^(.)$', '${1}0'), '^(.)', '${1}.') || 'E' ||
-              CASE WHEN contains($1, 'e') THEN substring_index($1, 'e', -1)::int
+              CASE WHEN contains($1, 'e') THEN try_cast(substring_index($1, 'e', -1) AS int)
                 WHEN abs($0) >= 1 THEN instr(ltrim('-', $1), '.') - 2
                 ELSE length(ltrim('-0.', $1)) + 1 - length(ltrim('-', $1)) END END"""
         text = sail_cast(expr, D.STRING)
@@ -108,6 +108,8 @@ def _from_string(c: Call, expr: Expr, kind: T.DataType, or_null: bool) -> Expr:
         expr = expr if kind == D.BINARY else c.sql(r"sail_btrim($0, ' \t\n\r')", expr)
     if isinstance(kind, T.IntegralType) and not c.ansi:
         expr = c.sql(r"sail_regexp_replace($0, '\\.[0-9]*$', '')", expr)
+    if isinstance(kind, D.FLOATING):  # Java takes 1d and 1f.
+        expr = c.sql("sail_regexp_replace($0, '([0-9.])[dDfF]$', '${1}')", expr)
     if kind == D.BOOLEAN:  # Sail knows more words, such as "on".
         expr = c.sql("if(lower($0) IN ('t','true','y','yes','1','f','false','n','no','0'), $0, $0 || ' ')", expr)
         expr = c.sql("if(endswith($0, ' '), '\"' || rtrim($0) || '\"', $0)", expr)

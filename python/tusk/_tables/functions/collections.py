@@ -70,7 +70,11 @@ def _element_at(c: Call) -> Expr:
 def _with_element(c: Call) -> Expr:
     if not isinstance(c.types[0], T.ArrayType) or (kind := D.wider(c.types[0].elementType, c.types[1], c.ansi)) is None:
         raise c.mismatch()
-    return c.sail(c.name, c.cast(c.args[0], T.ArrayType(kind)), c.cast(c.args[1], kind))
+    array = c.cast(c.args[0], T.ArrayType(kind))
+    found = c.sail(c.name, array, c.cast(c.args[1], kind))
+    if c.name == "array_contains" and c.types[0].containsNull:  # A null in the array may be the value.
+        return c.sql("CASE WHEN $0 OR size(array_compact($1)) = size($1) THEN $0 END", found, array)
+    return found
 
 
 @define("array_union array_intersect array_except arrays_overlap map_concat")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import Any
 
 from pyspark.sql import types as T
 
@@ -40,9 +41,10 @@ _DEFAULTS = {
     "aes_decrypt try_aes_decrypt": (2, "GCM", "DEFAULT", ""),
     "aes_encrypt": (2, "GCM", "DEFAULT", "", ""),
 }
-DEFAULTS = {name: defaults for names, defaults in _DEFAULTS.items() for name in names.split()}
+DEFAULTS: dict[str, Any] = {name: defaults for names, defaults in _DEFAULTS.items() for name in names.split()}
 _CAPITALS = set(
-    "acos acosh asin asinh atan atan2 atanh cbrt cos cosh cot csc degrees e exp expm1 hypot log log10 log1p log2 pi radians sec signum sin sinh sqrt tan tanh power rank dense_rank percent_rank spark_partition_id".split()
+    "acos acosh asin asinh atan atan2 atanh cbrt cos cosh cot csc degrees e exp expm1 hypot log "
+    "log10 log1p log2 pi radians sec signum sin sinh sqrt tan tanh power rank dense_rank percent_rank spark_partition_id".split()
 )
 _RENAMED = {
     "array_agg": "collect_list",
@@ -50,8 +52,10 @@ _RENAMED = {
     "dateadd": "date_add",
     "curdate": "current_date",
 }
+_CONVERSIONS = set("tinyint smallint int bigint float double decimal boolean string binary date timestamp".split())
 _INFIX = {"+", "-", "*", "/", "%", "div", "&", "|", "^", "=", "<=>", "<", "<=", ">", ">=", "and", "or"}
 _HIDDEN_AFTER = {"first": 1, "last": 1, "first_value": 1, "last_value": 1, "any_value": 1, "nth_value": 2, "mode": 1}
+_HIDDEN_AFTER.update(rank=0, dense_rank=0, percent_rank=0, from_xml=1, to_xml=1)
 _HIDDEN_AFTER.update(
     uuid=0,
     shuffle=1,
@@ -84,6 +88,8 @@ def call_label(name: str, args: Sequence[Expr], distinct: bool) -> str:
         return f"CASE{branches}{f' ELSE {texts[-1]}' * (len(texts) % 2)} END"
     if name == "mode" and texts[1:] == ["true"]:
         return f"mode() WITHIN GROUP (ORDER BY {texts[0]} DESC)"
+    if name in _CONVERSIONS:
+        return texts[0]
     if name == "in":
         return f"({texts[0]} IN ({', '.join(texts[1:])}))"
     if name in ("trim", "ltrim", "rtrim") and len(args) == 2:
@@ -109,7 +115,7 @@ def call_label(name: str, args: Sequence[Expr], distinct: bool) -> str:
     if name in forms:
         return forms[name].format(*texts)
     required, *defaults = DEFAULTS.get(name, (len(texts),))
-    texts = [*texts, *defaults[max(len(texts) - required, 0) :]][: _HIDDEN_AFTER.get(name)]  # type: ignore[operator]
+    texts = [*texts, *defaults[max(len(texts) - required, 0) :]][: _HIDDEN_AFTER.get(name)]
     if name in ("floor", "ceil") and len(args) == 1:
         name = name.upper()
     if name == "assert_true" and len(args) == 1:

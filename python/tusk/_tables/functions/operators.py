@@ -161,6 +161,8 @@ def _in(c: Call) -> Expr:
 
 @define("and or not ! isnull isnotnull")
 def _logic(c: Call) -> Expr:
+    if c.name in ("not", "!") and hasattr(c.args[0], "negation"):  # It is IN with a subquery.
+        return c.args[0].negation
     return test("not" if c.name == "!" else c.name, *c.args)
 
 

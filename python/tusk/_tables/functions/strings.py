@@ -2,18 +2,27 @@
 
 from __future__ import annotations
 
+import decimal
 import functools
+import io
 import json
 import re
+from collections.abc import Callable, Sequence
+from functools import partial
 from typing import Any
 
+import pyarrow as pa
 from pyspark.sql import types as T
 
 from tusk._tables.errors import error, refusal
+from tusk._tables.formats import format_of
+from tusk._tables.formats.base import Format
 from tusk._tables.functions.registry import Call, define, templates
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan.expressions import Expr, call, literal
+from tusk._tables.python_functions import arrow_function
 from tusk._tables.syntax.type_names import parse_type
+from tusk._tables.value_text import text_of
 
 templates({"left": "substring($0, 1, $1)"})
 
@@ -29,6 +38,8 @@ _POSIX = {
 }
 _POSIX["Punct"] = r"!-/:-@\[-`{-~"
 _PIECE = re.compile(r"\\Q.*?(?:\\E|$)|\\[pP]\{\w+\}|\\.|\[\^?\]?|\(\?<(?=\w)|.", re.DOTALL)
+_BETWEEN_LINES = "\x1e"
+_CONVERSION = re.compile(r"%(?:(\d+)\$)?([-+ 0,]*)(\d*)(?:\.(\d+))?([sdfn%])")
 _BEYOND_SAIL = re.compile(r"\(\?(?:<?[=!]|>)|\\[1-9Z]|(?<!\\)[*+?}]\+")
 
 
@@ -81,7 +92,7 @@ def _extract_all(text: str, pattern: str, group: int = 1) -> list[str]:
     return [match[group] or "" for match in _compiled(pattern).finditer(text)]
 
 
-_IN_PYTHON = {
+_IN_PYTHON: dict[str, tuple[Callable, T.DataType]] = {
     "rlike": (lambda text, pattern: bool(_compiled(pattern).search(text)), D.BOOLEAN),
     "regexp_replace": (_replace, D.STRING),
     "regexp_extract": (lambda *args: (_extract_all(*args) or [""])[0], D.STRING),
@@ -105,6 +116,16 @@ def _regular_expression(c: Call) -> Expr:
     if name == "regexp_replace":
         rest = [literal(_replacement(rest[0].value, "${%s}", lambda character: character.replace("$", "$$")))]
     return c.sail(name, text, literal(_translated(pattern.value, False)), *rest).but(type=kind)
+
+
+@define("substring substr")
+def _substring(c: Call) -> Expr:
+    text, start, *length = c.args
+    if text.type == D.BINARY:
+        raise refusal("A substring of bytes")
+    if length and not (start.kind == "literal" and (start.value or 0) >= 0):  # What lies before the text counts too.
+        length = [c.sql("if($1 + length($0) < 0, $2 + ($1 + length($0)), $2)", text, start, length[0])]
+    return c.sail("substring", text, start, *(c.sql("if($0 < 0, 0, $0)", each) for each in length))
 
 
 @define("concat")
@@ -193,3 +214,66 @@ def _raise_error(c: Call) -> Expr:
 def _assert_true(c: Call) -> Expr:
     message = c.args[1] if len(c.args) > 1 else literal(f"'{c.args[0].label}' is not true!")
     return c.sql("CASE WHEN NOT coalesce($0, false) THEN raise_error($1) END", c.args[0], message)
+
+
+def _lines_of(format: Format, schema: T.StructType, wrapped: bool, values: pa.Array) -> pa.Array:
+    """Writes each value as our writer of files does."""
+    present, stream = values.drop_null(), io.BytesIO()
+    stream.close = lambda: None  # type: ignore[method-assign]
+    writer = format.writer(stream, schema)
+    writer.write(pa.RecordBatch.from_arrays([present] if wrapped else present.flatten(), schema.names))
+    writer.close()
+    lines = iter(stream.getvalue().decode().split(_BETWEEN_LINES))
+    found = [next(lines) if valid else None for valid in values.is_valid().to_pylist()]
+    return pa.array([line and line[len('{"v":') : -1] for line in found] if wrapped else found, pa.string())
+
+
+@define("to_json to_csv")
+def _written(c: Call) -> Expr:
+    value, options = c.args[0], {key.lower(): text for key, text in c.constant(1, [])}
+    wrapped = not isinstance(value.type, T.StructType)
+    if not isinstance(value.type, (T.StructType, T.ArrayType, T.MapType) if c.name == "to_json" else T.StructType):
+        return c.sail(c.name, *c.args)
+    if "variable" in value.kinds:
+        raise refusal(f"{c.name} inside a lambda")
+    schema = D.stored(T.StructType().add("v", value.type) if wrapped else value.type)
+    format = format_of(c.name[3:], {**options, "linesep": _BETWEEN_LINES, "header": "false"}, dict(c.settings))
+    format.check_writable(schema)
+    return Expr("python", arrow_function(partial(_lines_of, format, schema, wrapped), D.STRING), [value], D.STRING)
+
+
+def _formatted(pattern: str, kinds: Sequence[T.DataType], values: tuple) -> str:
+    places = iter(range(len(values)))
+
+    def piece(match: re.Match[str]) -> str:
+        index, flags, width, digits, letter = match.groups()
+        if letter in "%n":
+            return {"%": "%", "n": "\n"}[letter]
+        at = int(index) - 1 if index else next(places)
+        if values[at] is None or letter == "s":
+            text = text_of(values[at], kinds[at], None, shown=False)[: int(digits) if digits else None]
+            return text.ljust(int(width or 0)) if "-" in flags else text.rjust(int(width or 0))
+        shape = "<" * ("-" in flags) + "".join(flag for flag in "+ 0" if flag in flags) + width + "," * ("," in flags)
+        with decimal.localcontext(decimal.Context(400, decimal.ROUND_HALF_UP)):
+            return format(decimal.Decimal(str(values[at])), f"{shape}.{(digits or 6) if letter == 'f' else 0}f")
+
+    return _CONVERSION.sub(piece, pattern)
+
+
+@define("format_string printf")
+def _format_string(c: Call) -> Expr:
+    """Java rounds a double as it is printed, and prints large ones with an exponent. Sail does neither."""
+    pattern, *values = c.args
+    if not any(isinstance(value.type, T.FractionalType) for value in values):
+        return c.sail(c.name, *c.args)
+    if pattern.kind != "literal" or "%" in _CONVERSION.sub("", pattern.value):
+        raise refusal(f"The pattern {pattern.label} for fractions")
+    row = c.resolver.call("struct", *(value.but(given_name="") for value in values))
+    return c.python(partial(_formatted, pattern.value, [value.type for value in values]), D.STRING, row)
+
+
+@define("conv")
+def _conv(c: Call) -> Expr:
+    if c.args[2].kind != "literal" or (c.args[2].value or 0) < 0:
+        raise refusal("conv to a negative base, or to one from a column")
+    return c.sail("conv", *c.args)

@@ -43,6 +43,11 @@ def _unix_timestamp(c: Call) -> Expr:
     return c.sql("to_timestamp($0, $1)::bigint", value, pattern)
 
 
+@define("timestamp_seconds")
+def _timestamp_seconds(c: Call) -> Expr:
+    return c.cast(c.args[0], D.TIMESTAMP)
+
+
 @define("date_trunc")
 def _date_trunc(c: Call) -> Expr:
     return c.cast(c.sail(c.name, *c.args), D.TIMESTAMP).but(nullable=True)

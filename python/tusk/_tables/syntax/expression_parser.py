@@ -256,7 +256,7 @@ class ExpressionParser(TypeParser):
         return resolved(literals.interval_of_units(amounts))
 
     def _case(self) -> Syntax:
-        subject, args = None if self.sees("WHEN") else self.expression(), []
+        subject, args = None if self.sees("WHEN") else self.expression(), list[Syntax]()
         while self.accept("WHEN") or not args and self.expect("WHEN"):
             condition, _ = self.expression(), self.expect("THEN")
             args += [condition if subject is None else call("=", subject, condition), self.expression()]
@@ -283,9 +283,11 @@ class ExpressionParser(TypeParser):
             and self.peek().key in (*literals.UNITS, "QUARTER", "DAYOFYEAR")
             and self.peek(1).key == ","
         ):
-            start, (unit, *args) = self.at, self.separated(self.expression)
+            start, (first, *args) = self.at, self.separated(self.expression)
             if len(args) == 2:
-                return call("timestampadd" if "add" in function else "timestampdiff", _text(unit.value.parts[0]), *args)
+                return call(
+                    "timestampadd" if "add" in function else "timestampdiff", _text(first.value.parts[0]), *args
+                )
             self.at = start
         if function == "trim" and (side := self.accept("BOTH", "LEADING", "TRAILING")):
             characters = [] if self.sees("FROM") else [self.expression()]

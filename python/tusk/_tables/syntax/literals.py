@@ -14,7 +14,7 @@ from tusk._tables.syntax.type_names import DAY_TIME_FIELDS, YEAR_MONTH_FIELDS, i
 from tusk._tables.value_text import MICROS, text_of
 
 _SUFFIXES = {"Y": (D.BYTE, 7), "S": (D.SHORT, 15), "L": (D.LONG, 63)}
-_OTHER_UNITS = {
+_OTHER_UNITS: dict[str, tuple[str, Decimal | int]] = {
     "WEEK": ("DAY", 7),
     "MILLISECOND": ("SECOND", Decimal("0.001")),
     "MICROSECOND": ("SECOND", Decimal("1e-6")),
