@@ -16,7 +16,7 @@ from pyspark.sql import Row, SparkSession
 
 MODULES = (
     "functions.builtin dataframe column group window readwriter catalog udf udtf tvf observation table_arg "
-    "pandas.group_ops pandas.functions functions.partitioning"
+    "pandas.group_ops pandas.functions functions.partitioning types"
 )
 
 

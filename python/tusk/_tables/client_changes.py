@@ -10,7 +10,7 @@ from collections.abc import Callable
 from typing import Any, NoReturn
 
 from pyspark import serializers
-from pyspark.errors import PySparkAttributeError
+from pyspark.errors import PySparkAttributeError, PySparkValueError
 from pyspark.sql import functions as F
 from pyspark.sql.connect import plan as plans
 from pyspark.sql.connect.column import Column
@@ -177,6 +177,13 @@ def rdd(self: Any) -> RDD:
 DataFrame.foreach = lambda self, f: self.rdd.foreach(f)
 DataFrame.foreachPartition = lambda self, f: self.rdd.foreachPartition(f)
 DataFrame.toJSON = lambda self, use_unicode=True: self.select(F.to_json(F.struct("*"))).rdd.map(operator.itemgetter(0))
+
+
+@_replaces(DataFrame)
+def dropna(self: Any, how: str = "any", thresh: int | None = None, subset: Any = None) -> DataFrame:
+    if how not in ("any", "all"):  # The client's own message for this is broken.
+        raise PySparkValueError(f"[VALUE_NOT_ALLOWED] `how` is 'any' or 'all', and not {how!r}: name columns in `subset`.")
+    return dropna.original(self, how, thresh, subset)
 
 
 def _refused(what: str) -> Callable[..., NoReturn]:

@@ -250,6 +250,8 @@ def repartition(resolver: Resolver, frame: Frame, count: int | None, keys: Seque
     )
     if not keys:
         partition = resolver.sql(f"(monotonically_increasing_id() % {wanted})::int")
+    elif getattr(keys[0], "is_partition", False):
+        partition = resolver.sql(f"pmod(coalesce($0, 0), {wanted})::int", keys[0])  # type: ignore[arg-type]
     elif isinstance(keys[0], SortKey):
         rank = window(Expr("ranking", "rank", (), D.INT, False), [], keys)  # type: ignore[arg-type]
         partition = resolver.sql(f"((($0::bigint - 1) * {wanted}) div count(*) OVER ())::int", sail_cast(rank, D.INT))
@@ -365,7 +367,8 @@ class Groups:
             for expr, column in self._aggregates.items()
         ]
         keys, node = list(dict.fromkeys([*self._keys, *self._extra_keys])), self._columns.node
-        if not keys or not all(isinstance(key.type, _HASHED) for key in keys):
+        in_python = any(not isinstance(expr.value[0], str) for _, expr in values)  # Sail runs no others beside these.
+        if not keys or in_python or not all(isinstance(key.type, _HASHED) for key in keys):
             return Frame(nodes.Aggregate(node, keys, values), [], [self._input])
         # Spark's groups come by the first partition that has them, then by their hash, then by their first row.
         layout = node.layout

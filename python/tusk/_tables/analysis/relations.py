@@ -36,7 +36,6 @@ _REFUSED = {
     "collect_metrics": "observe",
     "common_inline_user_defined_table_function": "A table function in Python",
     "with_watermark": "Streaming",
-    "freq_items": "freqItems",
 }
 
 
@@ -335,6 +334,9 @@ class RelationPlanner:
 
     def _crosstab(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
         return reshaping.crosstab(resolver, frame, *self._fields(resolver, [message.col1, message.col2]))
+
+    def _freq_items(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
+        return reshaping.frequent_items(resolver, frame, self._fields(resolver, message.cols), message.support)
 
     def _of_pair(self, template: str, message: Any, frame: Frame, resolver: Resolver) -> Frame:
         columns = [

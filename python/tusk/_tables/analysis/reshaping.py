@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import math
 from collections.abc import Sequence
 from typing import Any
@@ -9,6 +10,7 @@ from typing import Any
 from pyspark.sql import types as T
 
 from tusk._tables.analysis import projections as P
+from tusk._tables.analysis.combinations import join
 from tusk._tables.analysis.frames import Field, Frame
 from tusk._tables.analysis.projections import Item
 from tusk._tables.analysis.resolver import Resolver, only_where
@@ -192,6 +194,17 @@ def summary(resolver: Resolver, frame: Frame, fields: Sequence[Field], statistic
         struct_of([f"c{at}" for at in range(len(row))], [next(parts).but(nullable=True) for _ in row]) for row in rows
     ]
     return P.project(resolver, values, [Item(resolver.call("inline", resolver.call("array", *structs)), names)])
+
+
+def frequent_items(resolver: Resolver, frame: Frame, fields: Sequence[Field], support: float) -> Frame:
+    """They are exact, where Spark's may hold values that are rarer."""
+    lists = []
+    for field in fields:
+        counts = P.grouped(resolver, frame, [Item(field.column, ["value"])], [Item(resolver.sql("count(*)"), ["count"])])
+        often = resolver.sql("$0 >= $1 * sum($0) OVER ()", counts.columns[1], literal(support))
+        values = resolver.sql("transform(collect_list(array($0)), each -> each[0])", counts.columns[0])
+        lists.append(P.project(resolver, P.filtered(resolver, counts, often), [Item(values, [f"{field.name}_freqItems"])]))
+    return functools.reduce(lambda left, right: join(resolver, left, right, "inner", None), lists)
 
 
 def crosstab(resolver: Resolver, frame: Frame, first: Field, second: Field) -> Frame:

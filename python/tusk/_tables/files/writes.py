@@ -92,7 +92,7 @@ def write(
     pending = Write(uri)
     try:
         with session.executor.removed_if_killed(pending.staging):
-            folders = T.StructType([T.StructField(key.name, D.STRING) for key in keys])
+            folders = T.StructType([T.StructField(name, D.STRING) for name in partition_by])
             files = [
                 name
                 for name, _ in write_files(

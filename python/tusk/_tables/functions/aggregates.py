@@ -105,8 +105,11 @@ def _percentile(c: Call) -> Expr:
 
 @define("max_by min_by mode")
 def _by_other(c: Call) -> Expr:
-    if len(c.args) > 2 or c.order:
-        raise refusal(f"{c.name} with a count or WITHIN GROUP")
+    if c.order:
+        raise refusal(f"{c.name} WITHIN GROUP")
+    if len(c.args) > 2:
+        pairs = f"sort_array(collect_list(CASE WHEN $1 IS NOT NULL THEN named_struct('k', $1, 'v', $0) END), {c.name == 'min_by'})"
+        return c.sql(f"CASE WHEN count($1) > 0 THEN transform(slice({pairs}, 1, $2), pair -> pair.v) END")
     return c.sail(c.name, *c.args)
 
 

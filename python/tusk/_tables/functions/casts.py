@@ -124,7 +124,7 @@ def _nested(c: Call, expr: Expr, kind: T.DataType, or_null: bool) -> Expr:
             return sail_cast(expr, kind, or_null)
         return call("transform", kind, expr, Expr("lambda", (element,), [body], body.type))
     if isinstance(kind, T.MapType):
-        keys, values = c.sail("map_keys", expr), c.sail("map_values", expr)
+        keys, values = (c.sql("array()") if expr.type.keyType == D.NULL else c.sail(f"map_{part}", expr) for part in ("keys", "values"))
         parts = cast(c, keys, T.ArrayType(kind.keyType), or_null), cast(c, values, T.ArrayType(kind.valueType), or_null)
         return call("map_from_arrays", kind, *parts)
     fields = [(literal(f.name), cast(c, field_of(expr, at), f.dataType, or_null)) for at, f in enumerate(kind)]

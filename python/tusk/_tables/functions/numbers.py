@@ -27,6 +27,11 @@ templates(
 _MODES = {"round": "HALF_UP", "bround": "HALF_EVEN", "floor": "FLOOR", "ceil": "CEILING", "ceiling": "CEILING"}
 
 
+@define("bitmap_bit_position bitmap_bucket_number")
+def _bitmap_place(c: Call) -> Expr:
+    return c.cast(c.sail(c.name, *c.args), D.LONG)
+
+
 @define("log")
 def _log(c: Call) -> Expr:
     return c.sql("ln($0)" if len(c.args) == 1 else "ln($1) / ln($0)")

@@ -191,6 +191,12 @@ def _conversion(c: Call) -> Expr:
     return c.cast(value, parse_type(c.name))
 
 
+@define("direct_shuffle_partition_id")
+def _partition_id(c: Call) -> Expr:
+    """It is the key of repartitionById, which is not hashed."""
+    return c.args[0].but(is_partition=True)
+
+
 @define("typeof")
 def _typeof(c: Call) -> Expr:
     return literal(c.types[0].simpleString())

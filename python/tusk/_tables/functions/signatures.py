@@ -25,7 +25,7 @@ _NEVER_NULL = set("approx_count_distinct regr_count current_date current_timesta
 _GIVES_INT = set("instr locate position length len char_length character_length levenshtein array_size ascii".split())
 # Sail answers these otherwise than Spark does.
 _WRONG = set(
-    "histogram_numeric count_min_sketch sentences schema_of_csv try_parse_url bitmap_bit_position bitmap_bucket_number".split()
+    "histogram_numeric count_min_sketch sentences schema_of_csv try_parse_url".split()
 )
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 from pyspark.sql import types as T
 
 from tusk._tables.errors import refusal
@@ -32,7 +34,10 @@ def _parse_time(c: Call) -> Expr:
         return c.cast(value, kind, or_null).but(nullable=True)
     if or_null and c.settings.get("spark.sql.legacy.timeParserPolicy", "").upper() == "LEGACY":
         raise refusal("Lenient parsing of times (spark.sql.legacy.timeParserPolicy=LEGACY)")
-    found = c.sail("try_to_timestamp" if or_null else "to_timestamp", c.cast(value, D.STRING), c.args[1])
+    pattern = c.args[1]
+    if pattern.kind == "literal" and pattern.value:  # To Java, three letters mean a year of three digits or more.
+        pattern = literal(re.sub(r"('[^']*')|(?<!y)yyy(?!y)", lambda match: match[1] or "yyyy", pattern.value))
+    found = c.sail("try_to_timestamp" if or_null else "to_timestamp", c.cast(value, D.STRING), pattern)
     return c.cast(found, kind).but(nullable=True)
 
 
