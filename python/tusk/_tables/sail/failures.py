@@ -87,19 +87,30 @@ def translated(grpc_error: Any) -> Exception:
         return _with_condition("CAST_INVALID_INPUT", _MALFORMED.format(cast[1], target))
     if cast := re.match(r"invalid (timestamp|date): (.*)", text):
         return _with_condition("CAST_INVALID_INPUT", _MALFORMED.format(cast[2], cast[1].upper()))
-    short = text if len(text) <= SHORT_TEXT else f"{text[:SHORT_TEXT]} ..."
+    short = _shortened(text)
     if _MEMORY.search(text):
         return SparkException(f"The query needs more memory: raise spark.executor.memory (Sail says: {short})")
-    if _FAILOVER.search(text):
-        return WorkerLost(f"No NameNode was active while the query ran: run it again (Sail says: {short})")
-    if _LOST.search(text):
-        return WorkerLost(f"A worker was lost while the query ran: run it again (Sail says: {short})")
+    if lost := _passing(text):
+        return lost
     if "No space left on device" in text:
         return SparkException(f"The disk is full: free some, or name another in spark.local.dir (Sail says: {short})")
     for pattern, condition, form in _CONDITIONS:
         if re.search(pattern, text):
             return _with_condition(condition, form.format(short.rstrip(".")))
     return errors.refusal(f"This query (Sail says: {short})")
+
+
+def _shortened(text: str) -> str:
+    return text if len(text) <= SHORT_TEXT else f"{text[:SHORT_TEXT]} ..."
+
+
+def _passing(text: str) -> WorkerLost | None:
+    """Returns None unless Sail's words tell of a failure that a repetition may get past."""
+    if _FAILOVER.search(text):
+        return WorkerLost(f"No NameNode was active while the query ran: run it again (Sail says: {_shortened(text)})")
+    if _LOST.search(text):
+        return WorkerLost(f"A worker was lost while the query ran: run it again (Sail says: {_shortened(text)})")
+    return None
 
 
 def _with_condition(condition: str, text: str) -> Exception:
@@ -115,6 +126,10 @@ def _with_condition(condition: str, text: str) -> Exception:
 def _from_python(traceback: str) -> Exception:
     traceback = traceback.rstrip() + "\n"
     frames = list(_FRAME.finditer(traceback))
+    # A function that takes an iterator is told of a failure below it by a RuntimeError with Sail's words.
+    kind, _, text = traceback.splitlines()[-1].partition(": ")
+    if kind == "RuntimeError" and _WRAPPING.match(text) and (lost := _passing(_WRAPPING.sub("", text))):
+        return lost
     if frames and "tusk/_tables/" in frames[-1][1]:
         if ours := _our_exception(traceback[frames[-1].end() :].strip()):
             return ours
@@ -127,6 +142,8 @@ def _our_exception(last_line: str) -> Exception | None:
     """Returns the exception that our code has raised inside of Sail, or None if it is not meant for users."""
     name, _, text = last_line.partition(": ")
     module, _, kind = name.rpartition(".")
+    if text.startswith("[TASK_WRITE_FAILED]") and (_FAILOVER.search(text) or _LOST.search(text)):
+        return WorkerLost(text)
     if module in ("tusk.errors", "py4j.protocol"):
         return getattr(tusk_errors, kind, SparkException)(text)
     if module.startswith("pyspark.errors") and hasattr(spark_errors, kind):

@@ -1,0 +1,178 @@
+#!/usr/bin/env bash
+# DataFrames on hosts of their own, with a pair of NameNodes and three workers. A worker and the active NameNode are
+# killed during a query and during a partitioned write; Sail's ports refuse other users; a killed program leaves nothing.
+# It runs only with TUSK_DEEP=1. PYSPARK_PYTHON names the interpreter that has the packages for tables.
+# TIMEOUT: 600 s
+. "$(dirname "$0")/../lib/cluster.sh"
+. "$(dirname "$0")/../lib/hosts.sh"
+[ -n "${TUSK_DEEP:-}" ] || { echo "SKIPPED: it needs TUSK_DEEP=1"; exit 77; }
+export PYSPARK_PYTHON=${PYSPARK_PYTHON:-python3}
+problem=$("$PYSPARK_PYTHON" -c 'import runpy, sys; print(runpy.run_path(sys.argv[1])["problem"]())' \
+  "$(dirname "$0")/../../python/tusk/_tables/requirements.py") || problem="$PYSPARK_PYTHON does not run"
+[ -z "$problem" ] || { echo "SKIPPED: $problem"; exit 77; }
+make_hosts 4 dns
+
+export HADOOP_CONF_DIR=$scratch/conf
+signals=$scratch/signals  # The test, the program and its function wait for each other's files here.
+mkdir "$HADOOP_CONF_DIR"
+mkdir -m 1777 "$signals"
+chmod 755 "$scratch"
+head -c 32 /dev/urandom | base64 >"$HADOOP_CONF_DIR/secret"
+chmod 600 "$HADOOP_CONF_DIR/secret"
+site core fs.defaultFS hdfs://ns1 tusk.cluster.secret.file "$HADOOP_CONF_DIR/secret"
+site hdfs dfs.namenode.name.dir "$own_disk/name" dfs.datanode.data.dir "$own_disk/data" dfs.blocksize 1m \
+  dfs.heartbeat.interval 200ms dfs.namenode.heartbeat.recheck-interval 1000 dfs.nameservices ns1 \
+  dfs.ha.namenodes.ns1 nn1,nn2 dfs.namenode.rpc-address.ns1.nn1 node1:8020 dfs.namenode.rpc-address.ns1.nn2 node2:8020 \
+  dfs.namenode.shared.edits.dir 'qjournal://node1:8485;node2:8485;node3:8485/ns1' \
+  dfs.journalnode.edits.dir "$own_disk/journal"
+site yarn yarn.resourcemanager.hostname node1 yarn.nm.liveness-monitor.expiry-interval-ms 4000 \
+  yarn.nodemanager.resource.memory-mb 2500 yarn.nodemanager.resource.cpu-vcores 2 \
+  yarn.nodemanager.local-dirs "$own_disk/local" yarn.nodemanager.log-dirs "$own_disk/logs"
+
+# A daemon notes the pid that it has on its host.
+daemon() {  # HOST NAME
+  # shellcheck disable=SC2016
+  start "$1" "$2" sh -c 'echo $$ >"$1"; exec tusk "$2"' sh "$scratch/$1/$2.pid" "$2"
+}
+kill_daemon() { on "$1" bash -c "kill -9 $(cat "$scratch/$1/$2.pid")"; }  # HOST NAME
+dfs() { on node1 tusk dfs "$@"; }
+roles() { on node1 tusk haadmin -getAllServiceState | awk '{print $2}'; }
+is_whole() {
+  [ "$(roles | sort | xargs)" = "active standby" ] &&
+    [ "$(on node1 tusk dfsadmin -report -live | grep -c '^Name: ')" = 3 ] &&
+    [ "$(on node1 tusk yarn node -list | grep -c RUNNING)" = 3 ]
+}
+listens() { [ -n "$(on "$1" ss -Hltn "sport = :$2")" ]; }  # HOST PORT
+
+for k in 1 2 3; do daemon "node$k" journalnode; done
+for k in 1 2 3; do eventually 15 listens "node$k" 8485; done
+on node1 tusk namenode -format >/dev/null
+daemon node1 namenode
+daemon node1 resourcemanager
+eventually 15 on node2 tusk namenode -bootstrapStandby
+daemon node2 namenode
+for k in 2 3 4; do daemon "node$k" datanode; daemon "node$k" nodemanager; done
+eventually 30 is_whole
+
+cat >"$scratch/program.py" <<'PYTHON'
+import os, socket, sys, time
+import pandas
+from pyspark.sql import SparkSession, functions as F
+
+signals, ROWS = sys.argv[1], 120000
+
+
+def wait_for(name):
+    while not os.path.exists(f"{signals}/{name}"):
+        time.sleep(0.05)
+
+
+def held(step):
+    """Each task stops at the last row of a file, so a write has its files open by then."""
+
+    def hold(number):
+        if number % 20000 == 19999:
+            open(f"{signals}/{step}.held.{socket.gethostname()}", "w").close()
+            wait_for(f"{step}.release")
+        return number
+
+    wait_for(f"{step}.begin")
+    return spark.read.parquet("/in").select(F.udf(hold, "long")("id").alias("id"), "key")
+
+
+def check(step, frame):
+    found = sorted(map(tuple, frame.groupBy("key").agg(F.count("id"), F.sum("id")).collect()))
+    assert found == [(key, ROWS // 4, sum(range(key, ROWS, 4))) for key in range(4)], found
+    open(f"{signals}/{step}.done", "w").close()
+
+
+spark = SparkSession.builder.getOrCreate()
+spark.range(0, ROWS, 1, 6).withColumn("key", F.col("id") % 4).write.parquet("/in")
+check("query", held("query"))
+held("write").write.partitionBy("key").parquet("/out")
+check("write", spark.read.parquet("/out"))
+wait_for("ports.begin")
+check("ports", spark.read.parquet("/out"))  # The workers stay for some time after a query.
+uploaded = spark.createDataFrame(pandas.DataFrame({"id": range(600000)}))  # So many rows go by the scratch folder.
+assert uploaded.agg(F.sum("id")).first()[0] == sum(range(600000))
+held("last").write.partitionBy("key").parquet("/never")
+PYTHON
+# shellcheck disable=SC2016
+start node1 program sh -c 'tusk submit --master yarn --num-executors 3 --executor-cores 1 --executor-memory 1500m \
+  --conf spark.tusk.sql.smallInput=0 "$1" "$2"; touch "$2/ended"' sh "$scratch/program.py" "$signals"
+
+has_come() { compgen -G "$signals/$1" || [ -e "$signals/ended" ]; }
+await() {  # PATTERN
+  (eventually 120 has_come "$1") && [ ! -e "$signals/ended" ] ||
+    { tail -n 30 "$scratch/node1/program.log"; fail "the program did not get to $1"; }
+}
+begin() { touch "$signals/$1.begin"; await "$1.held.*"; }
+
+kill_during() {  # STEP
+  local worker master
+  begin "$1"
+  worker=$(compgen -G "$signals/$1.held.*" | sed -n '1s/.*\.//p')
+  master=node$(roles | awk '$1 == "active" {print NR}')
+  echo "$1: killing the worker $worker and the NameNode on $master"
+  kill_daemon "$worker" nodemanager
+  kill_daemon "$worker" datanode
+  kill_daemon "$master" namenode
+  touch "$signals/$1.release"
+  await "$1.done"
+  daemon "$master" namenode
+  daemon "$worker" datanode
+  daemon "$worker" nodemanager
+  eventually 30 is_whole
+}
+hidden() { dfs -ls -R / | awk '{print $NF}' | grep -E "$1" || true; }
+staging='/\.tusk-staging-|/_committing'
+
+kill_during query
+kill_during write
+dfs -test -e /out/_SUCCESS
+expect_equal "$(hidden "$staging|^/out/(.*/)?\.")" "" "what the write has left"
+
+echo "ports"
+touch "$signals/ports.begin"
+await ports.done
+sail_pids() { on "$1" pgrep -f 'tusk\._tables\.sail\.main' || true; }
+# Prints how many bytes of an answer a user gets to the greeting of HTTP/2. The second user has no name.
+answer_bytes() {  # HOST UID ADDRESS:PORT
+  on "$1" "$PYSPARK_PYTHON" -c '
+import os, socket, sys
+import encodings.idna
+host, port = sys.argv[2].rsplit(":", 1)
+os.setuid(int(sys.argv[1]))
+peer = socket.create_connection((host, int(port)), 20)
+try:
+    peer.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0")
+    print(len(peer.recv(1)))
+except ConnectionError:
+    print(0)' "$2" "$3"
+}
+on_master=0 on_workers=0
+for host in node1 node2 node3 node4; do
+  for pid in $(sail_pids "$host"); do
+    for address in $(on "$host" ss -Hltnp | awk -v owner="pid=$pid," 'index($0, owner) {print $4}'); do
+      [[ $address =~ ^(127\.0\.0\.1|10\.77\.0\.${host#node}): ]] || fail "Sail listens on $address on $host"
+      expect_equal "$(answer_bytes "$host" 0 "$address")" 1 "the answer to the owner at $address on $host"
+      expect_equal "$(answer_bytes "$host" 54321 "$address")" 0 "the answer to another user at $address on $host"
+      if [ "$host" = node1 ]; then on_master=$((on_master + 1)); else on_workers=$((on_workers + 1)); fi
+    done
+  done
+done
+[ "$on_master" -ge 3 ] && [ "$on_workers" -ge 1 ] || fail "only $on_master and $on_workers ports of Sail were found"
+
+echo "kill -9 of the program"
+begin last
+scratch_folder='/\.tusk-tables-'
+[ -n "$(hidden "$staging")" ] && [ -n "$(hidden "$scratch_folder")" ] || fail "nothing to remove in: $(hidden .)"
+program=$(on node1 ps -o ppid= -p "$(sail_pids node1 | sed -n 1p)")
+on node1 bash -c "kill -9 $program"
+leftovers() {
+  local host
+  for host in node1 node2 node3 node4; do sail_pids "$host" | sed "s/^/$host: process /"; done
+  hidden "$staging|$scratch_folder|^/never"
+}
+nothing_is_left() { [ -z "$(leftovers)" ]; }
+(eventually 30 nothing_is_left) || fail "the killed program has left: $(leftovers)"
