@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # DataFrames on hosts of their own, with a pair of NameNodes and three workers. A worker and the active NameNode are
-# killed during a query and during a partitioned write; Sail's ports refuse other users; a killed program leaves nothing.
+# killed during a query and during a partitioned write. A DataNode dies alone, a worker is cut off, a function is slow.
+# Sail's ports refuse other users, and a killed program leaves nothing.
 # It runs only with TUSK_DEEP=1. PYSPARK_PYTHON names the interpreter that has the packages for tables.
 # TIMEOUT: 600 s
 . "$(dirname "$0")/../lib/cluster.sh"
@@ -91,6 +92,10 @@ spark.range(0, ROWS, 1, 6).withColumn("key", F.col("id") % 4).write.parquet("/in
 check("query", held("query"))
 held("write").write.partitionBy("key").parquet("/out")
 check("write", spark.read.parquet("/out"))
+held("datanode").write.mode("overwrite").partitionBy("key").parquet("/out")
+check("datanode", spark.read.parquet("/out"))
+check("cut", held("cut"))
+check("slow", held("slow"))
 wait_for("ports.begin")
 check("ports", spark.read.parquet("/out"))  # The workers stay for some time after a query.
 uploaded = spark.createDataFrame(pandas.DataFrame({"id": range(600000)}))  # So many rows go by the scratch folder.
@@ -107,18 +112,20 @@ await() {  # PATTERN
     { tail -n 30 "$scratch/node1/program.log"; fail "the program did not get to $1"; }
 }
 begin() { touch "$signals/$1.begin"; await "$1.held.*"; }
+holder() { compgen -G "$signals/$1.held.*" | sed -n '$s/.*\.//p'; }  # STEP: a host that runs one of its tasks
+release() { touch "$signals/$1.release"; await "$1.done"; }
+sail_pids() { on "$1" pgrep -f 'tusk\._tables\.sail\.main' || true; }
 
 kill_during() {  # STEP
   local worker master
   begin "$1"
-  worker=$(compgen -G "$signals/$1.held.*" | sed -n '1s/.*\.//p')
+  worker=$(holder "$1")
   master=node$(roles | awk '$1 == "active" {print NR}')
   echo "$1: killing the worker $worker and the NameNode on $master"
   kill_daemon "$worker" nodemanager
   kill_daemon "$worker" datanode
   kill_daemon "$master" namenode
-  touch "$signals/$1.release"
-  await "$1.done"
+  release "$1"
   daemon "$master" namenode
   daemon "$worker" datanode
   daemon "$worker" nodemanager
@@ -129,13 +136,34 @@ staging='/\.tusk-staging-|/_committing'
 
 kill_during query
 kill_during write
+echo "only a DataNode is killed during an overwrite"
+begin datanode
+kill_daemon node3 datanode
+release datanode
+daemon node3 datanode
 dfs -test -e /out/_SUCCESS
-expect_equal "$(hidden "$staging|^/out/(.*/)?\.")" "" "what the write has left"
+expect_equal "$(hidden "$staging|^/out/(.*/)?\.")" "" "what the writes have left"
+
+echo "a worker is cut off"
+eventually 30 is_whole
+begin cut
+worker=$(holder cut)
+cut_off "$worker"
+release cut
+bring_back "$worker"
+eventually 30 is_whole
+
+echo "a slow function is not taken for a lost worker"
+begin slow
+worker=$(holder slow)
+before=$(sail_pids "$worker")
+sleep 35  # The time is what is tested: the worker sends no heartbeats meanwhile.
+release slow
+expect_equal "$(sail_pids "$worker")" "$before" "Sail's processes on $worker"
 
 echo "ports"
 touch "$signals/ports.begin"
 await ports.done
-sail_pids() { on "$1" pgrep -f 'tusk\._tables\.sail\.main' || true; }
 # Prints how many bytes of an answer a user gets to the greeting of HTTP/2. The second user has no name.
 answer_bytes() {  # HOST UID ADDRESS:PORT
   on "$1" "$PYSPARK_PYTHON" -c '

@@ -85,7 +85,8 @@ class Workers:
             "WORKER_TASK_SLOTS": SLOTS,
             "WORKER_MAX_IDLE_TIME_SECS": IDLE_SECONDS,
             "WORKER_HEARTBEAT_INTERVAL_SECS": 1,
-            "WORKER_HEARTBEAT_TIMEOUT_SECS": 30,  # The end of a worker's task tells us sooner.
+            # A slow Python function holds up its worker's heartbeats. The end of a worker's task tells us of a loss.
+            "WORKER_HEARTBEAT_TIMEOUT_SECS": 10**6,
             "WORKER_LAUNCH_TIMEOUT_SECS": 10**6,  # Like any job, a query waits for room on the cluster.
             "TASK_LAUNCH_TIMEOUT_SECS": 10**6,
             "TASK_MAX_ATTEMPTS": 1,  # The program repeats a query, and only if that can help.
