@@ -6,7 +6,7 @@
 . "$(dirname "$0")/../lib/tables.sh"
 submit=(tusk submit --master 'local[2]')
 
-for name in formats commits catalog; do
+for name in formats commits catalog large_inputs; do
   PYTHONPATH=$TUSK_SQL_PACKAGES "${submit[@]}" "$sources/tests/tables/test_$name.py"
 done
 "${submit[@]}" "$sources/tests/tables/docstrings.py" "$scratch/docstrings.txt"

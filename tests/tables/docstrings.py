@@ -27,7 +27,7 @@ class Runner(doctest.DocTestRunner):
 
     def report_failure(self, out, test, example, got):
         refused = "stock Spark" in got
-        unordered = sorted(got.split("\n")) == sorted(example.want.split("\n"))
+        unordered = sorted(got.split()) == sorted(example.want.split())
         verdict = "refused" if refused else "order" if unordered else "differs"
         self.first = self.first or (verdict, example.source, example.want, got)
 

@@ -1,4 +1,6 @@
-"""What the client's classes do differently here: as in Spark without Connect, a DataFrame is analysed at once and has an RDD."""
+"""What the client's classes do differently here: as in Spark without Connect, a DataFrame is analysed at once and has
+an RDD.
+"""
 
 from __future__ import annotations
 
@@ -182,7 +184,9 @@ DataFrame.toJSON = lambda self, use_unicode=True: self.select(F.to_json(F.struct
 @_replaces(DataFrame)
 def dropna(self: Any, how: str = "any", thresh: int | None = None, subset: Any = None) -> DataFrame:
     if how not in ("any", "all"):  # The client's own message for this is broken.
-        raise PySparkValueError(f"[VALUE_NOT_ALLOWED] `how` is 'any' or 'all', and not {how!r}: name columns in `subset`.")
+        raise PySparkValueError(
+            f"[VALUE_NOT_ALLOWED] `how` is 'any' or 'all', and not {how!r}: name columns in `subset`."
+        )
     return dropna.original(self, how, thresh, subset)
 
 

@@ -200,10 +200,14 @@ def frequent_items(resolver: Resolver, frame: Frame, fields: Sequence[Field], su
     """They are exact, where Spark's may hold values that are rarer."""
     lists = []
     for field in fields:
-        counts = P.grouped(resolver, frame, [Item(field.column, ["value"])], [Item(resolver.sql("count(*)"), ["count"])])
+        counts = P.grouped(
+            resolver, frame, [Item(field.column, ["value"])], [Item(resolver.sql("count(*)"), ["count"])]
+        )
         often = resolver.sql("$0 >= $1 * sum($0) OVER ()", counts.columns[1], literal(support))
         values = resolver.sql("transform(collect_list(array($0)), each -> each[0])", counts.columns[0])
-        lists.append(P.project(resolver, P.filtered(resolver, counts, often), [Item(values, [f"{field.name}_freqItems"])]))
+        lists.append(
+            P.project(resolver, P.filtered(resolver, counts, often), [Item(values, [f"{field.name}_freqItems"])])
+        )
     return functools.reduce(lambda left, right: join(resolver, left, right, "inner", None), lists)
 
 

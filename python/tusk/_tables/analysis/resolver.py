@@ -298,7 +298,12 @@ class Resolver:
         if offset := re.match(r"(lag|lead)\(", function.label):
             ends = [literal(next(function.parts("ranking")).args[1].value * (-1 if offset[1] == "lag" else 1))] * 2
         label = _window_label(keys, order, rows, ends)
-        if not rows and order and order[0].expr.type == D.DATE and any(getattr(end, "type", 0) in (D.INT, D.LONG) for end in ends):
+        if (
+            not rows
+            and order
+            and order[0].expr.type == D.DATE
+            and any(getattr(end, "type", 0) in (D.INT, D.LONG) for end in ends)
+        ):
             order = [order[0]._replace(expr=self.call("unix_date", order[0].expr)), *order[1:]]
         frame = None if ranks else (rows, *(self._bound(end, None if rows else order[0].expr.type) for end in ends))
         sorted_keys = [key for key in order if not key.expr.is_constant] or order[:1]

@@ -1,4 +1,6 @@
-"""Files as the source of a plan. Our own formats read them, inside Sail's tasks; only large Parquet files Sail reads itself."""
+"""Files as the source of a plan. Our own formats read them, inside Sail's tasks; only large Parquet files Sail reads
+itself.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +34,9 @@ Part = list[tuple[Split, tuple]]
 
 
 class _Reader:
-    """Reads one of Spark's partitions. `places` count the data's columns, those of the folders, position, partition and file."""
+    """Reads one of Spark's partitions. `places` count the data's columns, those of the folders, position, partition and
+    file.
+    """
 
     def __init__(
         self, source: Files, parts: Sequence[tuple[int, Part]], places: Sequence[int], names: Sequence[str]

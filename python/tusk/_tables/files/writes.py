@@ -41,7 +41,7 @@ def write_files(
     """`columns` are those of `schema`, then those of `folders` as strings. Returns each file's name and partition."""
     session.executor.prepare(node, columns)
     small, layout = session.executor.is_small(node), node.layout
-    numbered = layout.partition if small or layout.chosen else None
+    numbered = layout.partition if small or layout.chosen or layout.of_input else None
     made = P.Columns(node, small)
     (partition,) = made.of([numbered or literal(0 if small or layout.sorted_by else None, D.INT)])
     function = arrow_function(PartitionWriter(uri, format, schema, folders, most), _RESULT, over_partitions=True)

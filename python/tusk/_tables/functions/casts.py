@@ -14,7 +14,8 @@ from tusk._tables.plan import data_types as D
 from tusk._tables.plan.expressions import Expr, call, case, field_of, literal, new_number, sail_cast, test
 from tusk._tables.value_text import text_of
 
-# What a function makes of its arguments. n is a number, S a string or bytes, t a timestamp of either kind, and _ anything.
+# What a function makes of its arguments. n is a number, S a string or bytes, t a timestamp of either kind, and _
+# anything.
 # A * repeats the letter before it.
 _LETTERS = {"s": D.STRING, "b": D.BINARY, "i": D.INT, "l": D.LONG, "d": D.DOUBLE, "B": D.BOOLEAN, "D": D.DATE}
 _LETTERS.update(T=D.TIMESTAMP, t=D.TIMESTAMP, n=D.DOUBLE, S=D.STRING)
@@ -124,7 +125,10 @@ def _nested(c: Call, expr: Expr, kind: T.DataType, or_null: bool) -> Expr:
             return sail_cast(expr, kind, or_null)
         return call("transform", kind, expr, Expr("lambda", (element,), [body], body.type))
     if isinstance(kind, T.MapType):
-        keys, values = (c.sql("array()") if expr.type.keyType == D.NULL else c.sail(f"map_{part}", expr) for part in ("keys", "values"))
+        keys, values = (
+            c.sql("array()") if expr.type.keyType == D.NULL else c.sail(f"map_{part}", expr)
+            for part in ("keys", "values")
+        )
         parts = cast(c, keys, T.ArrayType(kind.keyType), or_null), cast(c, values, T.ArrayType(kind.valueType), or_null)
         return call("map_from_arrays", kind, *parts)
     fields = [(literal(f.name), cast(c, field_of(expr, at), f.dataType, or_null)) for at, f in enumerate(kind)]

@@ -89,7 +89,8 @@ def _arrays_zip(c: Call) -> Expr:
     sizes = ", ".join(f"size(${at})" for at in range(len(names)))
     present = " AND ".join(f"${at} IS NOT NULL" for at in range(len(names)))
     return c.sql(
-        f"CASE WHEN {present} THEN transform(array_repeat(0, greatest(0, {sizes})), (x, n) -> named_struct({fields})) END"
+        f"CASE WHEN {present} THEN transform(array_repeat(0, greatest(0, {sizes})), (x, n) -> "
+        f"named_struct({fields})) END"
     )
 
 

@@ -44,7 +44,8 @@ _DEFAULTS = {
 DEFAULTS: dict[str, Any] = {name: defaults for names, defaults in _DEFAULTS.items() for name in names.split()}
 _CAPITALS = set(
     "acos acosh asin asinh atan atan2 atanh cbrt cos cosh cot csc degrees e exp expm1 hypot log "
-    "log10 log1p log2 pi radians sec signum sin sinh sqrt tan tanh power rank dense_rank percent_rank spark_partition_id".split()
+    "log10 log1p log2 pi radians sec signum sin sinh sqrt tan tanh power rank dense_rank "
+    "percent_rank spark_partition_id".split()
 )
 _RENAMED = {
     "array_agg": "collect_list",

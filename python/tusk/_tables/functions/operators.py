@@ -228,7 +228,8 @@ def _of_session(c: Call) -> Expr:
 
 
 @define(
-    "version session_window input_file_block_start input_file_block_length java_method reflect try_reflect collate collation uniform randstr"
+    "version session_window input_file_block_start input_file_block_length java_method reflect "
+    "try_reflect collate collation uniform randstr"
 )
 def _refused(c: Call) -> Expr:
     raise refusal(f"The function {c.name}")

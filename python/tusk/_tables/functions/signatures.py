@@ -17,16 +17,15 @@ from tusk._tables.plan.messages import ExpressionWriter, name_of
 from tusk._tables.sail.server import Server
 
 _AGGREGATES = set(
-    "any approx_count_distinct bit_and bit_or bit_xor bool_and bool_or corr count_min_sketch covar_pop covar_samp every "
+    "any approx_count_distinct bit_and bit_or bit_xor bool_and bool_or corr count_min_sketch "
+    "covar_pop covar_samp every "
     "histogram_numeric kurtosis listagg max_by min_by mode product skewness some std stddev stddev_pop stddev_samp "
     "try_avg try_sum var_pop var_samp variance".split()
 )
 _NEVER_NULL = set("approx_count_distinct regr_count current_date current_timestamp now pi e".split())
 _GIVES_INT = set("instr locate position length len char_length character_length levenshtein array_size ascii".split())
 # Sail answers these otherwise than Spark does.
-_WRONG = set(
-    "histogram_numeric count_min_sketch sentences schema_of_csv try_parse_url".split()
-)
+_WRONG = set("histogram_numeric count_min_sketch sentences schema_of_csv try_parse_url".split())
 
 
 class Signatures:

@@ -234,7 +234,11 @@ def _written(c: Call) -> Expr:
     wrapped = not isinstance(value.type, T.StructType)
     if not isinstance(value.type, (T.StructType, T.ArrayType, T.MapType) if c.name == "to_json" else T.StructType):
         return c.sail(c.name, *c.args)
-    if "variable" in value.kinds or c.name == "to_csv" and any(isinstance(field.dataType, D.NESTED) for field in value.type):
+    if (
+        "variable" in value.kinds
+        or c.name == "to_csv"
+        and any(isinstance(field.dataType, D.NESTED) for field in value.type)
+    ):
         raise refusal(f"{c.name} of {value.label}")
     schema = D.stored(T.StructType().add("v", value.type) if wrapped else value.type)
     format = format_of(c.name[3:], {**options, "linesep": _BETWEEN_LINES, "header": "false"}, dict(c.settings))

@@ -40,7 +40,7 @@ def sql_name(kind: T.DataType) -> str:
 def stored(kind: T.DataType, keep_udts: bool = False) -> T.DataType:
     """Returns the type as Sail and files have it: with nulls allowed everywhere, and strings of any length."""
     if isinstance(kind, T.ArrayType):
-        return T.ArrayType(stored(kind.elementType, keep_udts))
+        return T.ArrayType(stored(kind.elementType, keep_udts), True)
     if isinstance(kind, T.MapType):
         return T.MapType(stored(kind.keyType, keep_udts), stored(kind.valueType, keep_udts))
     if isinstance(kind, T.StructType):
@@ -68,7 +68,10 @@ def contains(kind: T.DataType, wanted: type | tuple[type, ...]) -> bool:
 def arrow_type(kind: T.DataType) -> pa.DataType:
     if contains(kind, (T.CalendarIntervalType, T.YearMonthIntervalType)):
         raise refusal("An interval of months in a result")
-    return to_arrow_type(stored(kind), timezone="UTC")
+    try:
+        return to_arrow_type(stored(kind), timezone="UTC")
+    except ValueError:  # It is a map whose keys have no type.
+        raise refusal(f"The type {kind.simpleString()} in a result") from None
 
 
 def as_decimal(kind: T.DataType) -> T.DecimalType:

@@ -71,7 +71,9 @@ class Translation:
         """Prepares the input of a Python function, in which each of Spark's partitions is whole and in order."""
         layout, needed = node.layout, numbers(column for _, column in columns)
         keys = layout.order if self.target.small else layout.order[: layout.sorted_by]
-        if keys and (self.target.tasks == 1 or self.target.small or not layout.chosen):
+        merged = layout.chosen and layout.partitions == 1
+        keys = layout.keys(self.target.small) if merged else keys
+        if keys and (self.target.tasks == 1 or self.target.small or merged or not layout.chosen):
             return self.in_order(node, needed, keys, self._project(columns, out), guard=True)
         if layout.sorted_within:
             first = [SortKey(layout.partition)] if layout.partition is not None else []
@@ -141,6 +143,8 @@ class Translation:
         shape, function = expr.value, expr.args[0]
         by_rows = shape.frame[0] if shape.frame else function.value in ("row_number", "lag", "lead", "ntile")
         ties = child.layout.order if self.target.small else child.layout.order[: child.layout.sorted_by]
+        if not shape.directions:
+            ties = child.layout.keys(self.target.small)
         if not by_rows or not (self.target.small or not shape.directions or function.kind == "ranking"):
             return expr
         ties = tuple(key for key in ties if key.expr not in expr.args[1:])

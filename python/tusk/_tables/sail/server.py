@@ -45,6 +45,18 @@ _CHANNEL_OPTIONS = (
 _servers: weakref.WeakSet[Server] = weakref.WeakSet()
 
 
+def _fill(message: Any, fields: Mapping[str, Any]) -> None:
+    """A message's constructor refuses a plan that is more than 50 operators deep, and CopyFrom does not."""
+    for name, value in fields.items():
+        if hasattr(value, "CopyFrom"):
+            getattr(message, name).CopyFrom(value)
+        elif isinstance(value, dict):
+            getattr(message, name).SetInParent()
+            _fill(getattr(message, name), value)
+        else:
+            message.MergeFrom(type(message)(**{name: value}))
+
+
 class Server:
     """Any number of threads may call it.
 
@@ -158,7 +170,7 @@ class Server:
             for descriptor in (guard, orders, answer):
                 childs_ends.callback(os.close, descriptor)
             self._answer = open(answer_here, "rb")
-            self._process = subprocess.Popen(
+            self._process: subprocess.Popen = subprocess.Popen(
                 main.command("server", answer, sys.path),
                 stdin=orders,
                 stdout=2,  # As in Spark, what a function prints is not part of the program's output.
@@ -212,7 +224,9 @@ class Server:
     def _request(self, kind: str, **fields: Any) -> Any:
         from pyspark.sql.connect import proto
 
-        return getattr(proto, kind)(session_id=self._session, user_context={"user_id": "tusk"}, **fields)
+        request = getattr(proto, kind)(session_id=self._session, user_context={"user_id": "tusk"})
+        _fill(request, fields)
+        return request
 
     def _analyze(self, **question: Any) -> Any:
         with _translating():
@@ -290,7 +304,9 @@ class Server:
                     from pyspark.sql.connect.types import proto_schema_to_pyspark_data_type
                     from pyspark.sql.pandas.types import to_arrow_schema
 
-                    schema = to_arrow_schema(proto_schema_to_pyspark_data_type(response.schema), timezone="UTC")
+                    from tusk._tables.plan.data_types import stored
+
+                    schema = to_arrow_schema(stored(proto_schema_to_pyspark_data_type(response.schema)), timezone="UTC")
             if empty:
                 yield pa.RecordBatch.from_pylist([], schema)
         except grpc.RpcError as error:

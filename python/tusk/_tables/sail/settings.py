@@ -21,6 +21,8 @@ def process_variables(folder: str, pool_bytes: int, environment: Mapping[str, st
         file.write(f"<configuration>\n{properties}</configuration>\n")
     return {
         "RUST_LOG": os.environ.get("TUSK_SAIL_LOG", "off"),  # Failures reach the program as exceptions.
+        # A plan of some hundred operators overflows the default stack. Only the part that is used takes memory.
+        "SAIL_RUNTIME__STACK_SIZE": str(256 << 20),
         "SAIL_RUNTIME__MEMORY_POOL__TYPE": "fair",
         "SAIL_RUNTIME__MEMORY_POOL__FAIR__MAX_SIZE": str(pool_bytes),
         "SAIL_RUNTIME__TEMPORARY_FILES__PATHS": json.dumps([folder], ensure_ascii=False),

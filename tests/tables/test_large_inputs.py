@@ -1,0 +1,80 @@
+"""What must hold for inputs that are too large for one thread, and for plans that are deep."""
+
+import glob
+import tempfile
+import unittest
+
+from pyspark import StorageLevel
+from pyspark.sql import SparkSession
+from pyspark.sql import functions as F
+
+ROWS = 120_000
+
+
+class LargeInputs(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        folder = tempfile.TemporaryDirectory()
+        cls.addClassCleanup(folder.cleanup)
+        cls.folder = folder.name
+        with open(f"{cls.folder}/a.csv", "w") as file:
+            file.writelines(["i,k,s\n", *(f"{i},{i % 7},word number {i}\n" for i in range(ROWS))])
+        settings = {"spark.tusk.sql.smallInput": "1m", "spark.sql.files.maxPartitionBytes": "512k"}
+        cls.spark = SparkSession.builder.master("local[3]").config(map=settings).getOrCreate()
+        cls.addClassCleanup(cls.spark.stop)
+        cls.table = cls.spark.read.csv(f"{cls.folder}/a.csv", header=True, inferSchema=True)
+
+    def written(self, table, name):
+        table.write.parquet(f"{self.folder}/{name}")
+        return len(glob.glob(f"{self.folder}/{name}/part-*")), self.spark.read.parquet(f"{self.folder}/{name}")
+
+    def test_a_filtered_file_keeps_its_order(self):
+        self.assertEqual([row.i for row in self.table.where("i > 100000").take(2)], [100001, 100002])
+        self.assertEqual([row.i for row in self.table.where("i % 1000 = 0").collect()], list(range(0, ROWS, 1000)))
+        self.assertEqual(self.table.select("i").rdd.map(lambda row: row.i).collect(), list(range(ROWS)))
+
+    def test_a_cache_keeps_values_and_order(self):
+        for level in (StorageLevel.MEMORY_ONLY, StorageLevel.DISK_ONLY):
+            cached = self.table.select("i", F.expr("uuid()")).persist(level)
+            self.assertEqual(cached.take(3), cached.take(3))
+            self.assertEqual((cached.count(), cached.first().i), (ROWS, 0))
+
+    def test_the_parts_of_a_random_split_share_no_row(self):
+        first, second = self.table.randomSplit([0.7, 0.3], 1)
+        self.assertEqual(first.count() + second.count(), ROWS)
+        self.assertEqual(first.join(second, "i").count(), 0)
+        self.assertAlmostEqual(first.count() / ROWS, 0.7, 1)
+
+    def test_files_are_those_of_the_programs_partitions_and_order(self):
+        self.assertEqual(self.written(self.table.repartition(5).withColumn("z", F.col("i") + 1), "five")[0], 5)
+        count, back = self.written(self.table.coalesce(1), "one")
+        self.assertEqual((count, back.first().i, back.count()), (1, 0, ROWS))
+        self.assertEqual(self.written(self.table.orderBy(F.desc("i")), "sorted")[1].first().i, ROWS - 1)
+
+    def test_a_subquery_on_the_same_table_sees_the_outer_row(self):
+        self.table.createOrReplaceTempView("t")
+        query = "SELECT count(*) FROM t a WHERE i = (SELECT max(i) FROM t b WHERE b.k = a.k)"
+        self.assertEqual(self.spark.sql(query).first()[0], 7)
+
+    def test_a_plan_of_hundreds_of_operators_runs(self):
+        table = self.spark.range(3)
+        for number in range(200):
+            table = table.withColumn("sum", F.col("id") + number).where("sum >= 0")
+        self.assertEqual(table.first().sum, 199)
+
+    def test_functions_that_sail_alone_gets_wrong(self):
+        for expression, expected in {
+            "substring('abc', -5, 3)": "a",
+            "string(array(1e10, 1.5e-4)[0]) || string(-1.5e-4)": "1.0E10-1.5E-4",
+            "round(1.005D, 2)": "1.01",
+            "format_string('%.2f %s', 1.005D, 1e10)": "1.01 1.0E10",
+            "to_json(named_struct('a', 1e10, 'm', 1.50))": '{"a":1.0E10,"m":1.50}',
+            "array_contains(array(1, NULL), 2)": None,
+            "to_date('2020-02-01', 'yyy-MM-dd')": "2020-02-01",
+            "timestamp_seconds(1.5)::double": "1.5",
+        }.items():
+            self.assertEqual(self.spark.sql(f"SELECT string({expression})").first()[0], expected, expression)
+
+
+if __name__ == "__main__":
+    unittest.main(argv=["test_large_inputs"])
