@@ -298,8 +298,8 @@ def plain(value):
 def run(first, count, path):
     from pyspark.sql import SparkSession, Window, functions
 
-    builder = SparkSession.builder.config("spark.sql.shuffle.partitions", 1).config("spark.sql.session.timeZone", "UTC")
-    spark = builder.getOrCreate()
+    builder = SparkSession.builder.config("spark.sql.shuffle.partitions", 1)
+    spark = builder.config("spark.sql.session.timeZone", "America/New_York").getOrCreate()
     names = {"spark": spark, "F": functions, "Window": Window, "D": decimal.Decimal, "datetime": datetime, "ID": "id"}
     for name, size in (("t", 30), ("u", 12)):
         names[name] = spark.createDataFrame(rows(size, size), SCHEMA).coalesce(1).localCheckpoint()

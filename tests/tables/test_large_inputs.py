@@ -1,5 +1,6 @@
-"""What must hold for inputs that are too large for one thread, and for plans that are deep."""
+"""What must hold for inputs that are too large for one thread, for deep plans, and where Sail alone is wrong."""
 
+import datetime
 import glob
 import tempfile
 import unittest
@@ -61,6 +62,26 @@ class LargeInputs(unittest.TestCase):
         for number in range(200):
             table = table.withColumn("sum", F.col("id") + number).where("sum >= 0")
         self.assertEqual(table.first().sum, 199)
+
+    def test_a_stored_timestamp_has_its_fields_in_the_sessions_zone(self):
+        self.spark.conf.set("spark.sql.session.timeZone", "Asia/Seoul")
+        self.addCleanup(self.spark.conf.unset, "spark.sql.session.timeZone")
+        moment = datetime.datetime(2019, 12, 31, 18, tzinfo=datetime.timezone.utc)
+        table = self.spark.createDataFrame([(moment,)], "t timestamp")
+        texts = ["t", "date(t)", "hour(t)", "year(t)", "date_trunc('day', t)", "t::timestamp_ntz"]
+        self.assertEqual(
+            list(table.selectExpr(*(f"string({text})" for text in texts)).first()),
+            ["2020-01-01 03:00:00", "2020-01-01", "3", "2020", "2020-01-01 00:00:00", "2020-01-01 03:00:00"],
+        )
+
+    def test_a_sliding_frame_forgets_what_has_left_it(self):
+        frame = "OVER (ORDER BY i ROWS 1 PRECEDING)"
+        rows = "VALUES (1, double('nan')), (2, NULL), (3, 3D), (4, 4D) t(i, x)"
+        found = self.spark.sql(f"SELECT sum(x) {frame}, collect_list(x) {frame} FROM {rows} ORDER BY i").collect()
+        self.assertEqual([tuple(row) for row in found[2:]], [(3.0, [3.0]), (7.0, [3.0, 4.0])])
+
+    def test_fillna_casts_the_value_of_a_single_pair(self):
+        self.assertEqual(self.spark.createDataFrame([(None,)], "s string").fillna({"s": 0}).first().s, "0")
 
     def test_functions_that_sail_alone_gets_wrong(self):
         for expression, expected in {

@@ -190,6 +190,15 @@ def dropna(self: Any, how: str = "any", thresh: int | None = None, subset: Any =
     return dropna.original(self, how, thresh, subset)
 
 
+@_replaces(DataFrame)
+def fillna(self: Any, value: Any, subset: Any = None) -> DataFrame:
+    if isinstance(value, dict) and len(value) == 1:
+        # In the message one pair looks like a value with a subset, which skips a column of another type.
+        ((name, only),) = value.items()
+        return DataFrame(plans.NAFill(self._plan, [name] * 2, [only] * 2), self._session)
+    return fillna.original(self, value, subset)
+
+
 def _refused(what: str) -> Callable[..., NoReturn]:
     def refuse(*args: Any, **kwargs: Any) -> NoReturn:
         raise refusal(what)

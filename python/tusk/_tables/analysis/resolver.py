@@ -306,6 +306,9 @@ class Resolver:
         ):
             order = [order[0]._replace(expr=self.call("unix_date", order[0].expr)), *order[1:]]
         frame = None if ranks else (rows, *(self._bound(end, None if rows else order[0].expr.type) for end in ends))
+        if frame and frame[1] is not None:
+            slid = function if frame[2] is None else function.rewritten(self._summed_anew)
+            function = slid.rewritten(self._collected_with_nulls).but(label=function.label)
         sorted_keys = [key for key in order if not key.expr.is_constant] or order[:1]
         found = function.rewritten(
             lambda part: window(part, keys, sorted_keys, frame) if part.kind in ("aggregate", "ranking") else None
@@ -313,6 +316,20 @@ class Resolver:
         if "window" not in found.kinds:
             raise analysis_error("UNSUPPORTED_EXPR_FOR_WINDOW", f'"{function.label}" is no function for a window.')
         return _fresh(found, f"{function.label} OVER ({label})")
+
+    def _summed_anew(self, part: Expr) -> Expr | None:
+        """Sail subtracts what leaves a sliding frame, and so a huge value or a NaN would spoil the sums after it."""
+        if part.kind != "aggregate" or part.value[0] not in ("sum", "avg") or part.type != D.DOUBLE:
+            return None
+        total = "CASE WHEN count($0) > 0 THEN aggregate(collect_list($0), 0D, (sum, each) -> sum + each) END"
+        return self.sql(total + " / count($0)" * (part.value[0] == "avg"), *part.args)
+
+    def _collected_with_nulls(self, part: Expr) -> Expr | None:
+        """When a null leaves a sliding frame, Sail takes a value out of the list. So it gets no nulls."""
+        if part.kind != "aggregate" or part.value[0] not in ("collect_list", "collect_set"):
+            return None
+        values = "array_compact(transform(collect_list(array($0)), each -> each[0]))"
+        return self.sql(values if part.value[0] == "collect_list" else f"array_distinct({values})", *part.args)
 
     def _bound(self, end: Any, key_type: T.DataType | None) -> Any:
         if not isinstance(end, Expr):

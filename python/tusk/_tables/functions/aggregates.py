@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import math
+
 from pyspark.sql import types as T
 
 from tusk._tables.errors import refusal
@@ -57,7 +59,13 @@ def _approximate_count(c: Call) -> Expr:
 @define("min max")
 def _extreme(c: Call) -> Expr:
     (value,) = c.args
-    return aggregate(c.name, value.type, value)
+    if not isinstance(value.type, D.FLOATING):
+        return aggregate(c.name, value.type, value)
+    # To Spark NaN is the largest number. To Sail it depends on the order of the rows.
+    number = aggregate(c.name, value.type, c.sql("CASE WHEN NOT isnan($0) THEN $0 END"))
+    nan = "CASE WHEN count_if(isnan($0)) > 0 THEN $2 END"
+    template = f"coalesce({nan}, $1)" if c.name == "max" else f"coalesce($1, {nan})"
+    return c.sql(template, value, number, literal(math.nan, value.type))
 
 
 @define("first last first_value last_value any_value")

@@ -11,7 +11,17 @@ from pyspark.sql import types as T
 from tusk._tables.errors import analysis_error, error, refusal
 from tusk._tables.functions.registry import Call
 from tusk._tables.plan import data_types as D
-from tusk._tables.plan.expressions import Expr, call, case, field_of, literal, new_number, sail_cast, test
+from tusk._tables.plan.expressions import (
+    Expr,
+    call,
+    case,
+    field_of,
+    in_session_zone,
+    literal,
+    new_number,
+    sail_cast,
+    test,
+)
 from tusk._tables.value_text import text_of
 
 # What a function makes of its arguments. n is a number, S a string or bytes, t a timestamp of either kind, and _
@@ -121,7 +131,7 @@ def _nested(c: Call, expr: Expr, kind: T.DataType, or_null: bool) -> Expr:
     if isinstance(kind, T.ArrayType):
         element = Expr("variable", new_number(), (), expr.type.elementType)
         body = cast(c, element, kind.elementType, or_null)
-        if body.kind == "cast" and body.args[0] is element:
+        if body.kind == "cast" and body.args[0] is element and element.type != D.TIMESTAMP:
             return sail_cast(expr, kind, or_null)
         return call("transform", kind, expr, Expr("lambda", (element,), [body], body.type))
     if isinstance(kind, T.MapType):
@@ -136,7 +146,9 @@ def _nested(c: Call, expr: Expr, kind: T.DataType, or_null: bool) -> Expr:
 
 
 def _converted(c: Call, expr: Expr, kind: T.DataType, or_null: bool) -> Expr | None:
-    source = expr.type
+    source, expr = expr.type, in_session_zone(expr)
+    if source == D.TIMESTAMP and kind == D.TIMESTAMP_NTZ:  # Sail would take the time in UTC.
+        return sail_cast(sail_cast(expr, D.STRING), kind)
     number, to_number = isinstance(source, T.NumericType), isinstance(kind, T.NumericType)
     if kind == D.STRING:
         return _to_string(c, expr)
@@ -165,7 +177,7 @@ def _converted(c: Call, expr: Expr, kind: T.DataType, or_null: bool) -> Expr | N
         return sail_cast(expr, kind, or_null)
     if isinstance(source, T.DayTimeIntervalType) and isinstance(kind, T.IntegralType):
         unit = [86400, 3600, 60, 1][source.endField] * 1_000_000
-        return cast(c, c.sql(f"unix_micros(timestamp_micros(0) + $0) div {unit}L", expr), kind, or_null)
+        return cast(c, c.sql(f"unix_micros($0) div {unit}L", c.sail("+", literal(0, D.TIMESTAMP), expr)), kind, or_null)
     if any(isinstance(each, (*D.INTERVALS, T.TimeType, T.VariantType)) for each in (source, kind)) or not c.ansi:
         raise refusal(f"A cast of {D.sql_name(source)} to {D.sql_name(kind)}")
     return None

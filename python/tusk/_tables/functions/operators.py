@@ -67,11 +67,25 @@ def _on_times(c: Call, left: Expr, right: Expr) -> Expr:
         return _on_times(c, right, left)
     if name == "-" and all(isinstance(kind, (*D.DATETIMES, T.StringType)) for kind in (a, b)):
         left, right = c.widened([left, right])
+        if left.type == D.TIMESTAMP and c.settings.zone.utcoffset(None) is None:  # Spark subtracts what clocks show.
+            left, right = c.cast(left, D.TIMESTAMP_NTZ), c.cast(right, D.TIMESTAMP_NTZ)
         if left.type == D.DATE:
             return c.sql("make_dt_interval(datediff($0, $1))", left, right).but(type=T.DayTimeIntervalType(0, 0))
     elif name in "+-" and isinstance(b, D.INTERVALS) and not isinstance(a, D.INTERVALS):
         if a == D.DATE and b == T.DayTimeIntervalType(0, 0):
             return c.sql(f"$0 {name} $1::int", left, right)
+        if isinstance(b, T.DayTimeIntervalType) and a != D.TIMESTAMP_NTZ and c.settings.zone.utcoffset(None) is None:
+            # Whole days keep the time of day, also where clocks are changed in between.
+            days = c.sql("make_dt_interval($0::int)", right.but(type=T.DayTimeIntervalType(0, 0)))
+            moved = c.sail(name, c.cast(c.cast(left, D.TIMESTAMP), D.TIMESTAMP_NTZ), days)
+            moved = c.sql(
+                "if($0::int = 0, $1, $2)",
+                days.but(type=T.DayTimeIntervalType(0, 0)),
+                c.cast(left, D.TIMESTAMP),
+                c.cast(moved, D.TIMESTAMP),
+            )
+            found = c.sail(name, moved, c.sail("-", right, days))
+            return c.cast(found, D.STRING) if a == D.STRING else found
         if a == D.STRING or a == D.DATE and isinstance(b, T.DayTimeIntervalType):
             found = c.sail(name, c.cast(left, D.TIMESTAMP), right)
             return c.cast(found, D.STRING) if a == D.STRING else found

@@ -12,7 +12,7 @@ from pyspark.sql.connect.types import proto_schema_to_pyspark_data_type
 from tusk._tables.errors import analysis_error, quoted, refusal
 from tusk._tables.functions.registry import Call
 from tusk._tables.plan.data_types import INT, STRING, stored
-from tusk._tables.plan.expressions import Expr, sail_cast
+from tusk._tables.plan.expressions import Expr, in_session_zone, sail_cast
 from tusk._tables.plan.messages import ExpressionWriter, name_of
 from tusk._tables.sail.server import Server
 
@@ -46,6 +46,7 @@ class Signatures:
             raise refusal(f"{name}({', '.join(arg.type.simpleString() for arg in args)})") from None
 
     def call(self, name: str, args: Sequence[Expr], distinct: bool = False) -> Expr:
+        args = [in_session_zone(arg) for arg in args]
         kind = "aggregate" if name in _AGGREGATES or name.startswith("regr_") or "_agg" in name else "call"
         shapes = tuple(
             arg if arg.is_constant and arg.type != INT or arg.kind == "literal" else Expr("column", at, (), arg.type)

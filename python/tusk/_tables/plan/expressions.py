@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 from pyspark.sql.types import DataType
 
-from tusk._tables.plan.data_types import BOOLEAN, DOUBLE, INT, LONG, NULL, STRING
+from tusk._tables.plan.data_types import BOOLEAN, DOUBLE, INT, LONG, NULL, STRING, TIMESTAMP
 
 _numbers = itertools.count(1)
 
@@ -144,6 +144,11 @@ def window(function: Expr, keys: Sequence[Expr], order: Sequence[SortKey], frame
 def sail_cast(expr: Expr, type: DataType, or_null: bool = False) -> Expr:
     """Sail's own cast, which is Spark's only among the simplest types: see functions/casts.py."""
     return Expr("cast", or_null, [expr], type, expr.nullable or or_null, expr.label)
+
+
+def in_session_zone(expr: Expr) -> Expr:
+    """Sail takes a timestamp's fields in the zone that its array is labelled with. The cast gives it the session's."""
+    return sail_cast(expr, TIMESTAMP) if expr.type == TIMESTAMP else expr
 
 
 def field_of(struct: Expr, position: int) -> Expr:
