@@ -88,7 +88,7 @@ class StandIn(type):
 
 
 def _client() -> Any:
-    """RDD programs never get here, and so do not pay for the import."""
+    """It is imported on demand, so that most RDD programs do not pay for it."""
     return importlib.import_module("tusk._tables.client_modules")
 
 

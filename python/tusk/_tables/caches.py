@@ -43,15 +43,12 @@ class Cache:
     def _fill(self) -> None:
         session, node = self._session, self.frame.node
         for below in node.inputs():
-            session.executor.prepare(below, [])
+            session.executor.prepare(below)
         if isinstance(node, nodes.Scan):
             node.source.prepare(session)
         small = session.executor.is_small(node)
         # For a large input, the order that only a small one promises is not worth its price.
-        hidden = (
-            node.layout.columns(small) if small or not node.layout.of_input else [key.expr for key in node.layout.order]
-        )
-        columns = list(dict.fromkeys([*self.frame.columns, *hidden, *node.layout.columns(small)]))
+        columns = list(dict.fromkeys([*self.frame.columns, *node.layout.columns(small)]))
         schema = T.StructType([T.StructField(f"c{at}", stored(column.type)) for at, column in enumerate(columns)])
         source = self._in_memory(node, columns, schema) or self._in_files(node, columns, schema)
         scan = Frame.of(source).node

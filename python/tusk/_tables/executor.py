@@ -80,7 +80,7 @@ class Executor:
         """Whether Spark's order and partitions are kept in all operators."""
         return self.size(node) <= max(self.small_bytes, 1 << 20)
 
-    def prepare(self, node: Node, columns: Sequence[Expr]) -> None:
+    def prepare(self, node: Node) -> None:
         """Fills the caches that the query reads, and lets the other sources get ready."""
         for each in nodes.all_nodes(node, lambda each: not each.caches):
             for cache in list(each.caches):
@@ -116,7 +116,7 @@ class Executor:
         self, node: Node, columns: Sequence[Expr], text: str = "", quiet: bool = False, streams: bool = False
     ) -> Iterator[pa.RecordBatch]:
         """Gives at least one batch. One that `streams` is not repeated once it has given rows."""
-        self.prepare(node, columns)
+        self.prepare(node)
         target = SERIAL if quiet else self.target(node)
         with contextlib.nullcontext() if quiet else self._on_page(node, columns, text, target):
             kinds, given, deadline = [arrow_type(column.type) for column in columns], False, None

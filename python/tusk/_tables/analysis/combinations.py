@@ -44,8 +44,8 @@ def join(resolver: Resolver, left: Frame, right: Frame, how: str, on: Syntax | S
         condition = joined("and", [resolver.call("=", a.column, b.column) for a, b in pairs])
     if condition is not None and condition.kinds & {"window", "volatile", "row_id", "aggregate"}:
         raise refusal(f"The condition {condition.label} in a join")
-    if condition is not None and "python" in condition.kinds and how == "inner":
-        return filtered(resolver, join(resolver, left, right, how, None), condition) if not pairs else both
+    if condition is not None and "python" in condition.kinds and how == "inner" and not pairs:
+        return filtered(resolver, join(resolver, left, right, how, None), condition)
     condition = condition or (None if how == "inner" else literal(True))
     node = nodes.Join(left.node, right.node, how, condition, _layout(left.node, right.node, how, condition))
     lefts = [field.nullable() if how in ("right", "full") else field for field in sides[0]]

@@ -5,23 +5,13 @@ from __future__ import annotations
 import contextlib
 import uuid
 import weakref
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable
 from functools import partial
 
 import pyarrow as pa
 
 from tusk._tables.files import file_systems
-from tusk._tables.plan.sources import BATCH_ROWS, batch_of
-
-
-def _read_uploaded(
-    uri: str, places: Sequence[int], names: Sequence[str], parts: int, part: int
-) -> Iterator[pa.RecordBatch]:
-    with file_systems.open_file(uri) as stream:
-        file = pa.ipc.open_file(stream)
-        for at in range(part * file.num_record_batches // parts, (part + 1) * file.num_record_batches // parts):
-            batch = file.get_batch(at)
-            yield batch_of([batch.column(place) for place in places], names, len(batch))
+from tusk._tables.plan.sources import BATCH_ROWS, read_arrow_file
 
 
 class Scratch:
@@ -43,7 +33,7 @@ class Scratch:
         uri = self.new_folder(owner)
         with file_systems.create(uri) as stream, pa.ipc.new_file(stream, table.schema) as writer:
             writer.write_table(table, BATCH_ROWS)
-        return partial(_read_uploaded, uri)
+        return partial(read_arrow_file, file_systems.open_file, uri)
 
     def remove(self) -> None:
         if self._used:

@@ -39,7 +39,7 @@ def write_files(
     most: int = 0,
 ) -> list[tuple[str, int | None]]:
     """`columns` are those of `schema`, then those of `folders` as strings. Returns each file's name and partition."""
-    session.executor.prepare(node, columns)
+    session.executor.prepare(node)
     small, layout = session.executor.is_small(node), node.layout
     numbered = layout.partition if small or layout.chosen or layout.of_input else None
     made = P.Columns(node, small)

@@ -89,8 +89,7 @@ class PartitionWriter:
     """A function for mapInArrow, which gives one batch of RESULT_SCHEMA.
 
     A batch has the data columns, the partition columns as strings, and Spark's partition number or null.
-    `max_records` limits a file's rows unless it is 0. With `empty_file`, a call without rows still writes a file,
-    unless there are partition columns.
+    `max_records` limits a file's rows unless it is 0.
     """
 
     staging: str
@@ -98,7 +97,6 @@ class PartitionWriter:
     schema: StructType
     partition_schema: StructType
     max_records: int = 0
-    empty_file: bool = False
 
     def __call__(self, batches: Iterable[pa.RecordBatch]) -> Iterator[pa.RecordBatch]:
         with _as_task_failure(self.staging), _Outputs(self.staging, self.format, self.schema) as outputs:
@@ -113,8 +111,6 @@ class PartitionWriter:
                         rows = rows.slice(count)
                         if output.result["rows"] == self.max_records:
                             outputs.close(key)
-            if self.empty_file and not outputs.results and not self.partition_schema.fields:
-                outputs.get(("", -1))
         yield pa.RecordBatch.from_pylist(outputs.results, schema=RESULT_SCHEMA)
 
     def _groups(self, batch: pa.RecordBatch) -> Iterator[tuple[tuple[str, int], pa.RecordBatch]]:

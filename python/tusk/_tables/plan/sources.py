@@ -121,13 +121,15 @@ class Numbers(Source):
         return False
 
 
-def _read_mapped(
-    path: str, places: Sequence[int], names: Sequence[str], parts: int, part: int
+def read_arrow_file(
+    open_file: Callable[[str], Any], path: str, places: Sequence[int], names: Sequence[str], parts: int, part: int
 ) -> Iterator[pa.RecordBatch]:
-    file = pa.ipc.open_file(pa.memory_map(path))
-    for at in range(part * file.num_record_batches // parts, (part + 1) * file.num_record_batches // parts):
-        batch = file.get_batch(at)
-        yield batch_of([batch.column(place) for place in places], names, len(batch))
+    """Gives some columns of one of the `parts` into which the file's batches are divided."""
+    with open_file(path) as stream:
+        file = pa.ipc.open_file(stream)
+        for at in range(part * file.num_record_batches // parts, (part + 1) * file.num_record_batches // parts):
+            batch = file.get_batch(at)
+            yield batch_of([batch.column(place) for place in places], names, len(batch))
 
 
 class Memory(Source):
@@ -181,6 +183,8 @@ class Memory(Source):
             return not self._path
         if target.on_workers:
             self._uploaded = self._uploaded or self._session.scratch.upload(self._table, self)  # type: ignore[attr-defined]
-        read = partial(self._uploaded or partial(_read_mapped, self._path), places, names, target.tasks)
+        read = partial(
+            self._uploaded or partial(read_arrow_file, pa.memory_map, self._path), places, names, target.tasks
+        )
         write_reader(read, target.tasks, [every[at] for at in places], target.tasks, out)
         return False

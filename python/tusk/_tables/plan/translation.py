@@ -7,6 +7,7 @@ from typing import Any, NamedTuple
 
 from pyspark.sql.connect import proto
 
+from tusk._tables.errors import quoted
 from tusk._tables.plan import nodes
 from tusk._tables.plan.data_types import LONG
 from tusk._tables.plan.expressions import Expr, SortKey, call, conjuncts, literal
@@ -263,7 +264,7 @@ class Translation:
                 self.writer.write(key, place := keys.add())
                 _rename(place, {name_of(number): name for number, name in names.items()})
             for name in side.names if node.over == "groups" else ():
-                out.func.arguments.add().unresolved_attribute.unparsed_identifier = _quoted(name)
+                out.func.arguments.add().unresolved_attribute.unparsed_identifier = quoted(name)
             below = self._project(list(zip(side.names, side.columns)), below)
             order = side.node.layout.order if self.target.small else ()
             self.in_order(side.node, numbers(side.columns), order, below, guard=True)
@@ -273,13 +274,9 @@ def _reference(number: int) -> Expr:
     return Expr("column", number, (), LONG)
 
 
-def _quoted(name: str) -> str:
-    return "`" + name.replace("`", "``") + "`"
-
-
 def _rename(message: Any, names: dict[str, str]) -> None:
     if isinstance(message, proto.Expression.UnresolvedAttribute):
-        message.unparsed_identifier = _quoted(names[message.unparsed_identifier])
+        message.unparsed_identifier = quoted(names[message.unparsed_identifier])
     for field, value in message.ListFields():
         for inner in () if field.message_type is None else value if hasattr(value, "add") else [value]:
             _rename(inner, names)
