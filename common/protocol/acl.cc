@@ -2,7 +2,8 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
+
+#include "common/base/text.h"
 
 namespace tusk {
 namespace {
@@ -31,8 +32,7 @@ StatusOr<AclEntry> ParseAclEntry(std::string_view text, bool with_rights) {
     if (rest.empty()) return invalid("<aclSpec>");
     type = PopField(&rest, ':');
   }
-  for (char& c : type) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  const auto* const known = std::ranges::find(kAclTypeNames, type);
+  const auto* const known = std::ranges::find(kAclTypeNames, ToLower(type));
   if (known == kAclTypeNames.end()) {
     return InvalidArgumentError("Invalid type of acl in <aclSpec> :" + std::string(text),
                                 Reason::kIllegalArgument);

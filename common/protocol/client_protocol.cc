@@ -84,4 +84,11 @@ StatusOr<SnapshotDiff> ClientProtocol::GetSnapshotDiff(const std::string& /*path
   return Lacks("snapshots");
 }
 
+StatusOr<SnapshotDiffPage> ClientProtocol::GetSnapshotDiffPage(const std::string& /*path*/,
+                                                               const std::string& /*from*/,
+                                                               const std::string& /*to*/,
+                                                               const std::string& /*cursor*/) {
+  return Lacks("differences of snapshots in pages");
+}
+
 }  // namespace tusk

@@ -184,6 +184,11 @@ class ClientProtocol {
   // An empty name stands for the directory as it is now.
   virtual StatusOr<SnapshotDiff> GetSnapshotDiff(const std::string& path, const std::string& from,
                                                  const std::string& to);
+  // The same in pages. `cursor` is empty for the first.
+  virtual StatusOr<SnapshotDiffPage> GetSnapshotDiffPage(const std::string& path,
+                                                         const std::string& from,
+                                                         const std::string& to,
+                                                         const std::string& cursor);
 };
 
 }  // namespace tusk

@@ -41,4 +41,22 @@ struct SnapshotDiff {
   std::vector<DiffEntry> entries;
 };
 
+// A client puts the pages of a difference together by these ids.
+struct ListedDiffEntry {
+  DiffEntry entry;
+  InodeId directory;  // in which it was created, deleted or renamed; of a modified inode, its own
+  InodeId inode;
+  // Hadoop's name for a mark that modified directories and renames have.
+  bool is_reference = false;
+};
+
+// A part of a difference. Its entries lead from the earlier snapshot to the later one, whichever was
+// named first. A page may be empty and yet not the last.
+struct SnapshotDiffPage {
+  std::string root;
+  bool from_earlier = true;
+  std::vector<ListedDiffEntry> entries;
+  std::string next;  // The cursor that asks for the next page; empty after the last.
+};
+
 }  // namespace tusk

@@ -2,7 +2,8 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
+
+#include "common/base/text.h"
 
 namespace tusk {
 namespace {
@@ -22,8 +23,7 @@ StatusOr<XAttr> ParseXAttrName(std::string_view prefixed) {
   if (dot != std::string_view::npos && dot >= 3 && dot + 1 == prefixed.size()) {
     return InvalidArgumentError("XAttr name cannot be empty.", Reason::kIllegalArgument);
   }
-  std::string prefix(prefixed.substr(0, dot));
-  for (char& c : prefix) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const std::string prefix = ToLower(prefixed.substr(0, dot));
   const auto* const known = std::ranges::find(kXAttrPrefixes, prefix);
   if (dot == std::string_view::npos || known == kXAttrPrefixes.end()) {
     return InvalidArgumentError(

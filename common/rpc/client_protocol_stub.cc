@@ -451,6 +451,20 @@ class ClientProtocolStub final : public ClientProtocol {
     return FromProto(answer.diffreport());
   }
 
+  StatusOr<SnapshotDiffPage> GetSnapshotDiffPage(const std::string& path, const std::string& from,
+                                                 const std::string& to,
+                                                 const std::string& cursor) override {
+    hdfs::GetSnapshotDiffReportListingRequestProto request;
+    request.set_snapshotroot(path);
+    request.set_fromsnapshot(from);
+    request.set_tosnapshot(to);
+    request.mutable_cursor()->set_startpath(cursor);
+    request.mutable_cursor()->set_index(-1);
+    ASSIGN_OR_RETURN(const auto answer, Idempotent<hdfs::GetSnapshotDiffReportListingResponseProto>(
+                                            "getSnapshotDiffReportListing", request));
+    return FromProto(answer.diffreport());
+  }
+
   // ---- cluster ----
 
   StatusOr<FsStats> GetFsStats() override {

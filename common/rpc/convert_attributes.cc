@@ -88,6 +88,40 @@ void ToProto(const SnapshotDiff& from, proto::hdfs::SnapshotDiffReportProto* to)
   }
 }
 
+void ToProto(const SnapshotDiffPage& from, proto::hdfs::SnapshotDiffReportListingProto* to) {
+  for (const auto& [entry, directory, inode, is_reference] : from.entries) {
+    auto* const out = entry.type == DiffType::kModify   ? to->add_modifiedentries()
+                      : entry.type == DiffType::kCreate ? to->add_createdentries()
+                                                        : to->add_deletedentries();
+    out->set_fullpath(entry.path);
+    out->set_dirid(static_cast<uint64_t>(directory.value()));
+    out->set_fileid(static_cast<uint64_t>(inode.value()));
+    out->set_isreference(is_reference);
+    if (entry.type == DiffType::kRename) out->set_targetpath(entry.target);
+  }
+  to->set_isfromearlier(from.from_earlier);
+  to->mutable_cursor()->set_startpath(from.next);
+  to->mutable_cursor()->set_index(-1);
+}
+
+SnapshotDiffPage FromProto(const proto::hdfs::SnapshotDiffReportListingProto& from) {
+  SnapshotDiffPage to{.from_earlier = from.isfromearlier(), .next = from.cursor().startpath()};
+  const auto add = [&to](const auto& entries, DiffType type) {
+    for (const auto& entry : entries) {
+      const bool renamed = type == DiffType::kDelete && entry.isreference();
+      to.entries.push_back(
+          {{renamed ? DiffType::kRename : type, entry.fullpath(), entry.targetpath()},
+           InodeId(static_cast<int64_t>(entry.dirid())),
+           InodeId(static_cast<int64_t>(entry.fileid())),
+           entry.isreference()});
+    }
+  };
+  add(from.modifiedentries(), DiffType::kModify);
+  add(from.createdentries(), DiffType::kCreate);
+  add(from.deletedentries(), DiffType::kDelete);
+  return to;
+}
+
 SnapshotDiff FromProto(const proto::hdfs::SnapshotDiffReportProto& from) {
   SnapshotDiff to{
       .root = from.snapshotroot(), .from = from.fromsnapshot(), .to = from.tosnapshot()};

@@ -39,6 +39,7 @@ class HdfsFileStatusProto;
 class LocatedBlockProto;
 class LocatedBlocksProto;
 class QuotaUsageProto;
+class SnapshotDiffReportListingProto;
 class SnapshotDiffReportProto;
 class SnapshotStatusProto;
 class SnapshottableDirectoryStatusProto;
@@ -92,12 +93,14 @@ void ToProto(const SnapshottableDirectory& from,
              proto::hdfs::SnapshottableDirectoryStatusProto* to);
 void ToProto(const SnapshotStatus& from, proto::hdfs::SnapshotStatusProto* to);
 void ToProto(const SnapshotDiff& from, proto::hdfs::SnapshotDiffReportProto* to);
+void ToProto(const SnapshotDiffPage& from, proto::hdfs::SnapshotDiffReportListingProto* to);
 AclEntry FromProto(const proto::hdfs::AclEntryProto& from);
 AclStatus FromProto(const proto::hdfs::AclStatusProto& from);
 XAttr FromProto(const proto::hdfs::XAttrProto& from);
 SnapshottableDirectory FromProto(const proto::hdfs::SnapshottableDirectoryStatusProto& from);
 SnapshotStatus FromProto(const proto::hdfs::SnapshotStatusProto& from);
 SnapshotDiff FromProto(const proto::hdfs::SnapshotDiffReportProto& from);
+SnapshotDiffPage FromProto(const proto::hdfs::SnapshotDiffReportListingProto& from);
 
 // Requests with more than a few fields.
 void ToProto(const CreateArgs& from, proto::hdfs::CreateRequestProto* to);

@@ -378,6 +378,30 @@ Json ToJson(const SnapshotDiff& diff) {
                        {"diffList", std::move(entries)}});
 }
 
+Json ToJson(const SnapshotDiffPage& page) {
+  const auto list = [&page](DiffType type) {
+    std::vector<const ListedDiffEntry*> chosen;
+    for (const ListedDiffEntry& listed : page.entries) {
+      const bool renamed = listed.entry.type == DiffType::kRename;
+      if ((renamed ? DiffType::kDelete : listed.entry.type) == type) chosen.push_back(&listed);
+    }
+    return Json::ArrayOf(chosen, [](const ListedDiffEntry* listed) {
+      Json json = Json::Object({{"dirId", listed->directory.value()},
+                                {"fileId", listed->inode.value()},
+                                {"isReference", listed->is_reference},
+                                {"sourcePath", listed->entry.path}});
+      if (listed->entry.type == DiffType::kRename) json.Set("targetPath", listed->entry.target);
+      return json;
+    });
+  };
+  return Json::Object({{"createList", list(DiffType::kCreate)},
+                       {"deleteList", list(DiffType::kDelete)},
+                       {"isFromEarlier", page.from_earlier},
+                       {"lastIndex", -1},
+                       {"lastPath", page.next},
+                       {"modifyList", list(DiffType::kModify)}});
+}
+
 StatusOr<SnapshotDiff> ReadSnapshotDiff(JsonView json) {
   SnapshotDiff diff{.root = json["snapshotRoot"].String(),
                     .from = json["fromSnapshot"].String(),

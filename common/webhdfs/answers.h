@@ -35,6 +35,7 @@ Json ToJson(const StoragePolicy& policy);
 Json ToJson(const SnapshottableDirectory& directory);
 Json ToJson(const SnapshotStatus& snapshot);
 Json ToJson(const SnapshotDiff& diff);
+Json ToJson(const SnapshotDiffPage& page);
 // A block in the shorter form of GETFILEBLOCKLOCATIONS.
 Json ToBlockLocationJson(const LocatedBlock& block);
 

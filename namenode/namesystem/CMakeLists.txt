@@ -2,7 +2,8 @@ tusk_library(namenode_namesystem
              SRCS acl_rules.cc apply.cc arguments.cc checkpointer.cc checkpoints.cc directory.cc
                   directory_history.cc disk_watch.cc held_calls.cc image_salvage.cc inode_map.cc
                   inode_records.cc lease_manager.cc name_arena.cc namesystem.cc op_context.cc path.cc
-                  permission.cc protected_directories.cc retry_cache.cc salvage.cc shared_log.cc snapshots.cc
+                  permission.cc protected_directories.cc retry_cache.cc salvage.cc shared_log.cc
+                  snapshot_comparison.cc snapshots.cc
                   storage_policies.cc tree_walk.cc ops/acl_op.cc ops/add_block_op.cc ops/append_op.cc
                   ops/attributes_op.cc ops/cluster_op.cc ops/complete_op.cc ops/concat_op.cc ops/create_op.cc
                   ops/datanode_op.cc ops/decisions_op.cc ops/delete_op.cc ops/edit_parts.cc ops/lease_op.cc

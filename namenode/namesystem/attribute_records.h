@@ -1,10 +1,11 @@
-// ACLs and extended attributes as edits and the image write them.
+// Blocks, ACLs and extended attributes as edits and the image write them.
 #pragma once
 
 #include <algorithm>
 
 #include "common/protocol/acl.h"
 #include "common/protocol/xattr.h"
+#include "namenode/namesystem/inode.h"
 #include "proto/tusk/edits.pb.h"
 
 namespace tusk::namenode {
@@ -29,6 +30,13 @@ inline Acl AclOf(const AclRecords& records) {
                    static_cast<uint8_t>(record.rights() & 7)});
   }
   return acl;
+}
+
+inline void ToRecord(const BlockEntry& block, proto::edits::BlockRecord* out) {
+  out->set_id(block.id.value());
+  out->set_generation_stamp(block.generation_stamp.value());
+  out->set_length(block.length());
+  out->set_state(static_cast<uint32_t>(block.state_bits));
 }
 
 inline void ToXAttrRecord(const XAttr& attribute, proto::edits::XAttrRecord* out) {

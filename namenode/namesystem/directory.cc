@@ -579,14 +579,15 @@ void Directory::FinishSnapshots(SnapshotNumber next_number) {
 Status Directory::SortChildren(Inode* directory) {
   auto& children = *directory->children;
   children.shrink_to_fit();
-  std::sort(children.begin(), children.end(),
-            [this](InodeIndex a, InodeIndex b) { return NameOf(*Get(a)) < NameOf(*Get(b)); });
-  for (size_t i = 1; i < children.size(); ++i) {
-    if (NameOf(*Get(children[i - 1])) == NameOf(*Get(children[i]))) {
-      return DataLossError("the image has two entries " + PathOf(*Get(children[i])));
-    }
-  }
-  return Status::Ok();
+  const auto name_of = [this](InodeIndex child) { return NameOf(*Get(child)); };
+  const auto out_of_order = [&] {
+    return std::ranges::adjacent_find(children, std::greater_equal(), name_of);
+  };
+  if (out_of_order() == children.end()) return Status::Ok();  // Programs often make files in order.
+  std::ranges::sort(children, {}, name_of);
+  const auto twice = out_of_order();
+  if (twice == children.end()) return Status::Ok();
+  return DataLossError("the image has two entries " + PathOf(*Get(*twice)));
 }
 
 }  // namespace tusk::namenode

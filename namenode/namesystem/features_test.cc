@@ -136,5 +136,36 @@ TEST_F(FeaturesTest, ASnapshotCannotBeChangedAndKeepsItsDirectory) {
   EXPECT_EQ(ops::GetContentSummary(*ns_, Super(), "/d/.snapshot/t")->length, 100);
 }
 
+TEST_F(FeaturesTest, ADifferenceIsTheSameInPagesOfAnySize) {
+  ASSERT_OK(ops::SetSnapshottable(*ns_, Super(), "/d", true));
+  for (const char* path : {"/d/a/x", "/d/a/y", "/d/b/gone/below", "/d/b/same", "/d/c"}) {
+    ASSERT_OK(MakeDirectory(path));
+  }
+  ASSERT_OK(ops::CreateSnapshot(*ns_, Super(), "/d", "s"));
+  ASSERT_OK(ops::Rename2(*ns_, Super(), "/d/a/x", "/d/c/z", false, false));
+  ASSERT_OK(ops::Delete(*ns_, Super(), "/d/b/gone", true));
+  ASSERT_OK(ops::SetPermission(*ns_, Super(), "/d/a/y", {0700}));
+  for (const char* path : {"/d/a/new", "/d/b/new/below"}) ASSERT_OK(MakeDirectory(path));
+  ASSERT_OK(ops::CreateSnapshot(*ns_, Super(), "/d", "t"));
+  for (const int64_t steps : {20'000, 7, 3, 1}) {
+    options_.diff_page_steps = steps;
+    RestartFromImage();
+    std::string text;
+    for (const SnapshotDiff diff = ops::GetSnapshotDiff(*ns_, Super(), "/d", "s", "t").value();
+         const DiffEntry& entry : diff.entries) {
+      text += static_cast<char>(entry.type) + entry.path + " ";
+    }
+    EXPECT_EQ(text, "Ma +a/new Ra/x Ma/y Mb +b/new -b/gone Mc ") << steps;
+  }
+  const std::string cursor = ops::GetSnapshotDiffPage(*ns_, Super(), "/d", "s", "t", "")->next;
+  EXPECT_OK(ops::GetSnapshotDiffPage(*ns_, Super(), "/d", "s", "t", cursor));
+  ASSERT_OK(ops::DeleteSnapshot(*ns_, Super(), "/d", "t"));
+  ASSERT_OK(ops::CreateSnapshot(*ns_, Super(), "/d", "t"));
+  for (const std::string& stale : {cursor, std::string("a/x")}) {
+    EXPECT_EQ(ops::GetSnapshotDiffPage(*ns_, Super(), "/d", "s", "t", stale).status().reason(),
+              Reason::kSnapshot);
+  }
+}
+
 }  // namespace
 }  // namespace tusk::namenode

@@ -10,13 +10,6 @@ namespace {
 
 using proto::image::InodeRecord;
 
-void WriteBlock(const BlockEntry& block, proto::edits::BlockRecord* out) {
-  out->set_id(block.id.value());
-  out->set_generation_stamp(block.generation_stamp.value());
-  out->set_length(block.length());
-  out->set_state(static_cast<uint32_t>(block.state_bits));
-}
-
 std::vector<BlockEntry> ReadBlocks(
     const google::protobuf::RepeatedPtrField<proto::edits::BlockRecord>& records) {
   std::vector<BlockEntry> blocks;
@@ -46,7 +39,7 @@ void WriteAttributes(const Directory& directory, const Inode& inode, InodeRecord
     record->set_replication(inode.replication);
     record->set_block_size(inode.block_size);
   }
-  for (const BlockEntry& block : inode.blocks) WriteBlock(block, record->add_blocks());
+  for (const BlockEntry& block : inode.blocks) ToRecord(block, record->add_blocks());
   const Extras& extras = directory.ExtrasOf(inode);
   for (const XAttr& attribute : extras.xattrs) ToXAttrRecord(attribute, record->add_xattrs());
   if (extras.name_quota != kNoQuota) record->set_name_quota(extras.name_quota);
@@ -83,8 +76,7 @@ std::string EncodeInode(const Directory& directory, const Inode& inode) {
   InodeRecord record;
   WriteAttributes(directory, inode, &record);
   for (const BlockEntry& block : inode.blocks) {
-    if (directory.IsShortened(block))
-      WriteBlock(directory.Stored(block), record.add_stored_blocks());
+    if (directory.IsShortened(block)) ToRecord(directory.Stored(block), record.add_stored_blocks());
   }
   if (inode.open) {
     const OpenFile& open = directory.OpenInfo(inode);
@@ -100,14 +92,14 @@ std::string EncodeInode(const Directory& directory, const Inode& inode) {
     record.mutable_history()->set_since(history.since);
     record.mutable_history()->set_only_in_snapshots(inode.only_in_snapshots);
     for (const BlockEntry& block : history.retained_blocks) {
-      WriteBlock(block, record.mutable_history()->add_retained_blocks());
+      ToRecord(block, record.mutable_history()->add_retained_blocks());
     }
   }
   return record.SerializeAsString();
 }
 
 Status LoadInode(std::string_view key, std::string_view value, Directory* directory) {
-  InodeRecord record;
+  thread_local InodeRecord record;  // Parsing into the same record again allocates nothing.
   if (key.size() != 8 || !ParseRecord(value, &record)) {
     return DataLossError("the image holds an unreadable inode");
   }

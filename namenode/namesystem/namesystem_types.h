@@ -32,6 +32,7 @@ struct NamesystemOptions {
   int32_t max_component_length = 255;     // dfs.namenode.fs-limits.max-component-length
   int32_t max_directory_items = 1 << 20;  // dfs.namenode.fs-limits.max-directory-items
   int32_t list_limit = 1000;              // dfs.ls.limit
+  int64_t diff_page_steps = 20'000;       // inodes that one page of a snapshot difference looks at
   bool acls_enabled = true;               // dfs.namenode.acls.enabled
   bool xattrs_enabled = true;             // dfs.namenode.xattrs.enabled
   int32_t max_xattrs = 32;                // dfs.namenode.fs-limits.max-xattrs-per-inode

@@ -101,8 +101,6 @@ void AddSnapshotChanges(Namesystem* ns, CallTable* table) {
       });
 }
 
-// Stock clients first ask for a difference in pages (getSnapshotDiffReportListing). They ask for the
-// whole report when that method is unknown.
 void AddSnapshotReads(Namesystem* ns, CallTable* table) {
   table->Add<GetSnapshottableDirListingRequestProto, GetSnapshottableDirListingResponseProto>(
       {"getSnapshottableDirListing", CallKind::kRead, "listSnapshottableDirectory", RpcRun::kSlow},
@@ -127,6 +125,15 @@ void AddSnapshotReads(Namesystem* ns, CallTable* table) {
                          ops::GetSnapshotDiff(*ns, caller, in.snapshotroot(), in.fromsnapshot(),
                                               in.tosnapshot()));
         ToProto(diff, out->mutable_diffreport());
+        return Status::Ok();
+      });
+  table->Add<GetSnapshotDiffReportListingRequestProto, GetSnapshotDiffReportListingResponseProto>(
+      {"getSnapshotDiffReportListing", CallKind::kRead, "computeSnapshotDiff", RpcRun::kSlow},
+      [ns](const Caller& caller, const auto& in, auto* out) -> Status {
+        ASSIGN_OR_RETURN(const SnapshotDiffPage page,
+                         ops::GetSnapshotDiffPage(*ns, caller, in.snapshotroot(), in.fromsnapshot(),
+                                                  in.tosnapshot(), in.cursor().startpath()));
+        ToProto(page, out->mutable_diffreport());
         return Status::Ok();
       });
 }

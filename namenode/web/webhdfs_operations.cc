@@ -345,10 +345,12 @@ Reply GetSnapshotDiff(const Call& call) {
                                                   call.request.Text("snapshotname")));
 }
 
-// With this exception Hadoop's client turns to GETSNAPSHOTDIFF by itself.
-Reply GetSnapshotDiffListing(const Call& /*call*/) {
-  return UnimplementedError("GETSNAPSHOTDIFFLISTING is not supported: use GETSNAPSHOTDIFF",
-                            Reason::kNoSuchMethod);
+// Our cursor is all in the start path, so snapshotdiffindex is always -1.
+Reply GetSnapshotDiffListing(const Call& call) {
+  return Described("SnapshotDiffReportListing", call.namenode->GetSnapshotDiffPage(
+                                                    call.path, call.request.Text("oldsnapshotname"),
+                                                    call.request.Text("snapshotname"),
+                                                    call.request.Text("snapshotdiffstartpath")));
 }
 
 Reply ListSnapshottable(const Call& call) {

@@ -216,6 +216,8 @@ def java_more(java):
     fs.createSnapshot(folder, "after")
     same([entry.toString() for entry in fs.getSnapshotDiffReport(folder, "before", "after").getDiffList()],
          ["M\t.", "R\t./a -> ./b"])
+    page = fs.getSnapshotDiffReportListing("/more", "after", "before", b"", -1)
+    same((page.getIsFromEarlier(), len(page.getModifyList()), len(page.getDeleteList())), (False, 1, 1))
     same([found.getFullPath().toString() for found in fs.getSnapshottableDirectoryList()], ["/more"])
     same(sorted(found.getFullPath().getName() for found in fs.getSnapshotListing(folder)), ["after", "before"])
 

@@ -3,6 +3,7 @@
 // addBlock is idempotent by what it carries: asked again with the same `previous`, it answers the
 // block it has already allocated.
 #include "namenode/namesystem/arguments.h"
+#include "namenode/namesystem/attribute_records.h"
 #include "namenode/namesystem/ops/edit_parts.h"
 #include "namenode/namesystem/ops/shared.h"
 
@@ -11,13 +12,6 @@ namespace {
 
 bool Matches(const Block& block, const BlockEntry& entry) {
   return block.id == entry.id && block.generation_stamp == entry.generation_stamp;
-}
-
-void ToRecord(const BlockEntry& entry, proto::edits::BlockRecord* out) {
-  out->set_id(entry.id.value());
-  out->set_generation_stamp(entry.generation_stamp.value());
-  out->set_length(entry.length());
-  out->set_state(static_cast<uint32_t>(entry.state_bits));
 }
 
 template <class Op>

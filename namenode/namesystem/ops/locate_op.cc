@@ -39,13 +39,8 @@ StatusOr<LocatedBlocks> GetBlockLocations(OpContext& ns, const Caller& caller,
     ASSIGN_OR_RETURN(const ResolvedPath resolved, ns.ResolveToRead(path));
     const PermissionChecker checker = ns.Checker(caller);
     RETURN_IF_ERROR(checker.CheckTraverse(resolved));
-    if (!resolved.exists()) {
-      return NotFoundError("File does not exist: " + path, Reason::kFileNotFound);
-    }
+    RETURN_IF_ERROR(CheckIsFile(resolved));
     const Inode& file = *resolved.last();
-    if (file.directory) {
-      return NotFoundError("Path is not a file: " + path, Reason::kFileNotFound);
-    }
     RETURN_IF_ERROR(checker.CheckPath(resolved, FsAction::kRead));
     blocks = BlocksOf(ns, file, resolved);
     id = file.id;

@@ -99,6 +99,10 @@ StatusOr<std::vector<SnapshotStatus>> ListSnapshots(OpContext& ns, const Caller&
 StatusOr<SnapshotDiff> GetSnapshotDiff(OpContext& ns, const Caller& caller, const std::string& path,
                                        const std::string& from, const std::string& to)
     EXCLUDES(ns.mu);
+StatusOr<SnapshotDiffPage> GetSnapshotDiffPage(OpContext& ns, const Caller& caller,
+                                               const std::string& path, const std::string& from,
+                                               const std::string& to, const std::string& cursor)
+    EXCLUDES(ns.mu);
 
 // ---- writing files ------------------------------------------------------------------------------
 

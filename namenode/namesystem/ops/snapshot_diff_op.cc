@@ -1,155 +1,119 @@
-// How a directory differs between two snapshots, or between one and today.
-//
-// Only inodes that have got a version in between can differ, so the cost follows the changes and not
-// the size of the tree. As in Hadoop, times are no difference, what is in a new or deleted directory
-// is not listed, and a changed inode goes by its earlier path.
+// getSnapshotDiffReportListing and getSnapshotDiffReport. Two snapshots do not change, so they are
+// compared in pages, with the lock given up in between. The whole report against today holds the lock
+// throughout, or a rename might be missed.
 #include <algorithm>
-#include <optional>
-#include <set>
+#include <utility>
 
+#include "common/base/hex.h"
+#include "common/base/text.h"
 #include "namenode/namesystem/arguments.h"
 #include "namenode/namesystem/ops/shared.h"
+#include "namenode/namesystem/snapshot_comparison.h"
 
 namespace tusk::namenode::ops {
 namespace {
 
-class Comparison {
- public:
-  // `later` is null for today.
-  Comparison(const Directory& directory, const PermissionChecker& checker, InodeId top,
-             const Snapshot& earlier, const Snapshot* later)
-      : directory_(directory), checker_(checker), top_(top), earlier_(earlier), later_(later) {}
+// What is compared. A null snapshot stands for today.
+struct DiffSides {
+  std::string root;  // the snapshottable directory
+  InodeId top;
+  const Snapshot* earlier = nullptr;
+  const Snapshot* later = nullptr;
+  bool backwards = false;
 
-  // The entries lead from the earlier to the later. Directories come level by level, each with what
-  // has happened in it. A user who may not read a changed directory gets an error.
-  StatusOr<std::vector<DiffEntry>> Run() const {
-    std::vector<std::tuple<int64_t, std::string, InodeId>> changed;
-    for (const InodeId id : Candidates()) {
-      if (!IsInBoth(id)) continue;
-      std::string path = *PathIn(&earlier_, id);
-      const int64_t depth = path.empty() ? -1 : std::ranges::count(path, '/');
-      changed.emplace_back(depth, std::move(path), id);
-    }
-    std::ranges::sort(changed);
-    std::vector<DiffEntry> entries;
-    for (const auto& [depth, path, id] : changed) {
-      RETURN_IF_ERROR(Compare(id, path, &entries));
-    }
-    return entries;
+  // A cursor begins with this, so that it is not taken for one of another snapshot of the same name.
+  std::string Identity() const {
+    return std::to_string(top.value()) + "_" + std::to_string(earlier->number) + "_" +
+           (later == nullptr ? "" : std::to_string(later->number)) + "_";
   }
-
- private:
-  std::set<InodeId> Candidates() const {
-    const Snapshots& snapshots = directory_.snapshots();
-    std::set<InodeId> ids(snapshots.unchecked().begin(), snapshots.unchecked().end());
-    for (auto at = snapshots.all().find(earlier_.number);
-         at != snapshots.all().end() && &at->second != later_; ++at) {
-      ids.insert(at->second.keeps.begin(), at->second.keeps.end());
-    }
-    return ids;
-  }
-
-  const Inode* View(const Snapshot* snapshot, InodeId id) const {
-    return snapshot == nullptr ? directory_.Find(id) : directory_.snapshots().View(id, *snapshot);
-  }
-
-  // Empty when it was not below the top then.
-  std::optional<std::string> PathIn(const Snapshot* snapshot, InodeId id) const {
-    std::string path;
-    while (id != top_) {
-      const Inode* const inode = View(snapshot, id);
-      if (inode == nullptr || path.size() > kMaxPathBytes) return std::nullopt;
-      path.insert(0, std::string(directory_.NameOf(*inode)) + (path.empty() ? "" : "/"));
-      id = directory_.snapshots().ParentOf(*inode);
-    }
-    return path;
-  }
-
-  // Whether the inode and all the directories that led to it at first are still below the top.
-  bool IsInBoth(InodeId id) const {
-    if (!PathIn(&earlier_, id).has_value()) return false;
-    for (; id != top_; id = directory_.snapshots().ParentOf(*View(&earlier_, id))) {
-      if (!PathIn(later_, id).has_value()) return false;
-    }
-    return true;
-  }
-
-  bool AttributesDiffer(const Inode& before, const Inode& after) const {
-    return before.access != after.access || before.replication != after.replication ||
-           directory_.ExtrasOf(before) != directory_.ExtrasOf(after) ||
-           (before.is_file() && !SameBytes(before, after));
-  }
-
-  // A file that was cut and filled again to its length has other blocks, or shows less of one.
-  bool SameBytes(const Inode& before, const Inode& after) const {
-    if (directory_.FileLength(before) != directory_.FileLength(after)) return false;
-    for (uint32_t i = 0; i < std::min(before.blocks.size(), after.blocks.size()); ++i) {
-      const BlockEntry& one = before.blocks[i];
-      if (one.id != after.blocks[i].id || one.length() != after.blocks[i].length()) return false;
-    }
-    return true;
-  }
-
-  // Visits the entries that `id` has in one and does not have, under that name, in the other.
-  void VisitOnlyIn(const Snapshot* one, const Snapshot* other, InodeId id,
-                   const std::function<void(const Inode&)>& visit) const {
-    directory_.VisitChildren(one, id, "", [&](const Inode& child) {
-      const Inode* const there = View(other, child.id);
-      if (there == nullptr || directory_.snapshots().ParentOf(*there) != id ||
-          directory_.NameOf(*there) != directory_.NameOf(child)) {
-        visit(child);
-      }
-      return true;
-    });
-  }
-
-  // The entries of a difference name what is in a directory, so all on the way must be readable.
-  Status CheckMayRead(const Snapshot* snapshot, InodeId id) const {
-    for (;; id = directory_.snapshots().ParentOf(*View(snapshot, id))) {
-      const Inode& inode = *View(snapshot, id);
-      if (inode.directory) RETURN_IF_ERROR(checker_.CheckInode(inode, FsAction::kRead));
-      if (id == top_) return Status::Ok();
-    }
-  }
-
-  Status Compare(InodeId id, const std::string& path, std::vector<DiffEntry>* entries) const {
-    const Inode* const before = View(&earlier_, id);
-    const Inode* const after = View(later_, id);
-    if (before == nullptr || after == nullptr || before == after) return Status::Ok();
-    const auto below = [&](const Inode& child) {
-      return path + (path.empty() ? "" : "/") + std::string(directory_.NameOf(child));
-    };
-    std::vector<DiffEntry> inside;
-    std::vector<InodeId> renamed;
-    bool differs = AttributesDiffer(*before, *after);
-    if (before->directory) {
-      VisitOnlyIn(later_, &earlier_, id, [&](const Inode& child) {
-        differs = true;
-        if (!IsInBoth(child.id)) inside.push_back({DiffType::kCreate, below(child)});
-      });
-      VisitOnlyIn(&earlier_, later_, id, [&](const Inode& child) {
-        differs = true;
-        const std::optional<std::string> target = PathIn(later_, child.id);
-        if (target.has_value()) renamed.push_back(child.id);
-        inside.push_back({target.has_value() ? DiffType::kRename : DiffType::kDelete, below(child),
-                          target.value_or("")});
-      });
-    }
-    if (!differs) return Status::Ok();
-    RETURN_IF_ERROR(CheckMayRead(&earlier_, id));
-    RETURN_IF_ERROR(CheckMayRead(later_, id));
-    for (const InodeId child : renamed) RETURN_IF_ERROR(CheckMayRead(later_, child));
-    entries->push_back({DiffType::kModify, path});
-    entries->insert(entries->end(), inside.begin(), inside.end());
-    return Status::Ok();
-  }
-
-  const Directory& directory_;
-  const PermissionChecker& checker_;
-  const InodeId top_;
-  const Snapshot& earlier_;
-  const Snapshot* const later_;
 };
+
+StatusOr<DiffSides> FindSides(const OpContext& ns, const PermissionChecker& checker,
+                              const std::string& path, const std::string& from,
+                              const std::string& to) REQUIRES_SHARED(ns.mu) {
+  const Directory& directory = ns.state.directory;
+  ASSIGN_OR_RETURN(const ResolvedPath resolved, ns.Resolve(path));
+  RETURN_IF_ERROR(checker.CheckPath(resolved, FsAction::kRead));
+  RETURN_IF_ERROR(CheckIsDirectory(resolved));
+  const Inode* const root = SnapshottableAbove(directory, *resolved.last());
+  if (root == nullptr) {
+    return FailedPreconditionError(
+        "The path " + resolved.text + " is neither snapshottable nor under a snapshot root!",
+        Reason::kSnapshot);
+  }
+  DiffSides sides{.root = directory.PathOf(*root), .top = resolved.last()->id};
+  const auto find = [&](const std::string& name) -> StatusOr<const Snapshot*> {
+    const Snapshot* const found = directory.snapshots().Find(root->id, name);
+    if (found != nullptr || name.empty()) return found;
+    return FailedPreconditionError(
+        "Cannot find the snapshot of directory " + sides.root + " with name " + Shown(name),
+        Reason::kSnapshot);
+  };
+  ASSIGN_OR_RETURN(sides.earlier, find(from));
+  ASSIGN_OR_RETURN(sides.later, find(to));
+  sides.backwards = sides.earlier == nullptr ||
+                    (sides.later != nullptr && sides.later->number < sides.earlier->number);
+  if (sides.backwards) std::swap(sides.earlier, sides.later);
+  return sides;
+}
+
+std::string DiffCursorOf(const DiffSides& sides, const DiffPosition& position) {
+  return sides.Identity() + std::to_string(position.inode.value()) +
+         (position.reported ? "_1" : "_0") + (position.at_deleted ? "_1_" : "_0_") +
+         ToHex(position.after);
+}
+
+StatusOr<DiffPosition> ParseDiffCursor(const DiffSides& sides, std::string_view cursor) {
+  if (cursor.empty()) return DiffPosition{};
+  const std::string identity = sides.Identity();
+  if (cursor.starts_with(identity)) {
+    const std::vector<std::string_view> fields = Split(cursor.substr(identity.size()), '_');
+    const auto inode = ParseNumberWithin<int64_t>(fields[0], 0, InodeMap::kMaxId.value());
+    StatusOr<std::string> after = FromHex(fields.back());
+    if (fields.size() == 4 && inode.has_value() && after.ok()) {
+      return DiffPosition{InodeId(*inode), fields[1] == "1", fields[2] == "1", *std::move(after)};
+    }
+  }
+  return FailedPreconditionError("The start path does not belong to these snapshots of " +
+                                     sides.root + ": list from the start",
+                                 Reason::kSnapshot);
+}
+
+StatusOr<SnapshotDiffPage> DiffPage(OpContext& ns, const Caller& caller, const std::string& path,
+                                    const std::string& from, const std::string& to,
+                                    const std::string& cursor, int64_t most_steps) {
+  ReaderLock lock(ns.mu);
+  const PermissionChecker checker = ns.Checker(caller);
+  ASSIGN_OR_RETURN(const DiffSides sides, FindSides(ns, checker, path, from, to));
+  SnapshotDiffPage page{.root = sides.root, .from_earlier = !sides.backwards};
+  if (sides.earlier == sides.later) return page;
+  ASSIGN_OR_RETURN(DiffPosition position, ParseDiffCursor(sides, cursor));
+  SnapshotComparison comparison(ns.state.directory, checker, sides.top, *sides.earlier, sides.later,
+                                most_steps);
+  ASSIGN_OR_RETURN(const bool more, comparison.NextPage(&position, &page.entries));
+  if (more) page.next = DiffCursorOf(sides, position);
+  return page;
+}
+
+// Puts the changed inodes level by level, each still followed by what has happened in it.
+void SortByLevel(std::vector<DiffEntry>* entries) {
+  struct Run {
+    int64_t depth;
+    std::vector<DiffEntry>::iterator begin;
+    std::vector<DiffEntry>::iterator end;
+  };
+  std::vector<Run> runs;
+  for (auto at = entries->begin(); at != entries->end(); ++at) {
+    if (at->type == DiffType::kModify) {
+      runs.push_back({at->path.empty() ? -1 : std::ranges::count(at->path, '/'), at, at});
+    }
+    runs.back().end = at + 1;
+  }
+  std::ranges::sort(runs, {}, [](const Run& run) { return std::tie(run.depth, run.begin->path); });
+  std::vector<DiffEntry> sorted;
+  for (const Run& run : runs) std::move(run.begin, run.end, std::back_inserter(sorted));
+  *entries = std::move(sorted);
+}
 
 void TurnAround(DiffEntry* entry) {
   if (entry->type == DiffType::kRename) {
@@ -161,37 +125,26 @@ void TurnAround(DiffEntry* entry) {
 
 }  // namespace
 
+StatusOr<SnapshotDiffPage> GetSnapshotDiffPage(OpContext& ns, const Caller& caller,
+                                               const std::string& path, const std::string& from,
+                                               const std::string& to, const std::string& cursor) {
+  return DiffPage(ns, caller, path, from, to, cursor, ns.options().diff_page_steps);
+}
+
+// The orders are those in which Hadoop's shell prints: by ids between two snapshots, else by levels.
 StatusOr<SnapshotDiff> GetSnapshotDiff(OpContext& ns, const Caller& caller, const std::string& path,
                                        const std::string& from, const std::string& to) {
-  ReaderLock lock(ns.mu);
-  const Directory& directory = ns.state.directory;
-  const PermissionChecker checker = ns.Checker(caller);
-  ASSIGN_OR_RETURN(const ResolvedPath resolved, ns.Resolve(path));
-  RETURN_IF_ERROR(checker.CheckPath(resolved, FsAction::kRead));
-  RETURN_IF_ERROR(CheckIsDirectory(resolved));
-  const Inode* const root = SnapshottableAbove(directory, *resolved.last());
-  if (root == nullptr) {
-    return FailedPreconditionError(
-        "The path " + resolved.text + " is neither snapshottable nor under a snapshot root!",
-        Reason::kSnapshot);
-  }
-  SnapshotDiff diff{.root = directory.PathOf(*root), .from = from, .to = to};
-  const auto find = [&](const std::string& name) -> StatusOr<const Snapshot*> {
-    const Snapshot* const found = directory.snapshots().Find(root->id, name);
-    if (found != nullptr || name.empty()) return found;
-    return FailedPreconditionError(
-        "Cannot find the snapshot of directory " + diff.root + " with name " + Shown(name),
-        Reason::kSnapshot);
-  };
-  ASSIGN_OR_RETURN(const Snapshot* earlier, find(from));
-  ASSIGN_OR_RETURN(const Snapshot* later, find(to));
-  if (earlier == later) return diff;
-  const bool backwards =
-      earlier == nullptr || (later != nullptr && later->number < earlier->number);
-  if (backwards) std::swap(earlier, later);
-  ASSIGN_OR_RETURN(diff.entries,
-                   Comparison(directory, checker, resolved.last()->id, *earlier, later).Run());
-  if (backwards) {
+  const bool with_today = from.empty() || to.empty();
+  SnapshotDiff diff{.from = from, .to = to};
+  SnapshotDiffPage page;
+  do {
+    ASSIGN_OR_RETURN(page, DiffPage(ns, caller, path, from, to, page.next,
+                                    with_today ? INT64_MAX : ns.options().diff_page_steps));
+    for (ListedDiffEntry& listed : page.entries) diff.entries.push_back(std::move(listed.entry));
+  } while (!page.next.empty());
+  diff.root = page.root;
+  if (with_today) SortByLevel(&diff.entries);
+  if (!page.from_earlier) {
     for (DiffEntry& entry : diff.entries) TurnAround(&entry);
   }
   return diff;

@@ -1,0 +1,180 @@
+#include "namenode/namesystem/snapshot_comparison.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace tusk::namenode {
+namespace {
+
+// A file that was cut and filled again to its length has other blocks, or shows less of one.
+bool HaveSameBytes(const Directory& directory, const Inode& before, const Inode& after) {
+  if (directory.FileLength(before) != directory.FileLength(after)) return false;
+  for (uint32_t i = 0; i < std::min(before.blocks.size(), after.blocks.size()); ++i) {
+    const BlockEntry& one = before.blocks[i];
+    if (one.id != after.blocks[i].id || one.length() != after.blocks[i].length()) return false;
+  }
+  return true;
+}
+
+}  // namespace
+
+StatusOr<bool> SnapshotComparison::NextPage(DiffPosition* position,
+                                            std::vector<ListedDiffEntry>* entries) {
+  bool complete = true;
+  for (const InodeId id : Candidates(position->inode, &complete)) {
+    if (id != position->inode) *position = {.inode = id};
+    if (is_full()) return true;
+    ASSIGN_OR_RETURN(const bool done, Compare(position, entries));
+    if (!done) return true;
+    *position = {.inode = InodeId(id.value() + 1)};
+  }
+  return !complete;
+}
+
+// The lists have no order. So that a page need not sort all of them, the higher half of what has
+// been collected is dropped from time to time.
+std::vector<InodeId> SnapshotComparison::Candidates(InodeId first, bool* complete) const {
+  std::vector<InodeId> ids;
+  InodeId last = InodeMap::kMaxId;
+  const auto collect = [&](const std::vector<InodeId>& list) {
+    for (const InodeId id : list) {
+      if (id < first || id > last) continue;
+      ids.push_back(id);
+      if (std::ssize(ids) / 2 <= most_steps_) continue;
+      std::ranges::nth_element(ids, ids.begin() + most_steps_);
+      ids.resize(static_cast<size_t>(most_steps_) + 1);
+      last = ids.back();
+      *complete = false;
+    }
+  };
+  const Snapshots& snapshots = directory_.snapshots();
+  collect(snapshots.unchecked());
+  for (auto at = snapshots.all().find(earlier_.number);
+       at != snapshots.all().end() && &at->second != later_; ++at) {
+    collect(at->second.keeps);
+  }
+  std::ranges::sort(ids);
+  ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
+  return ids;
+}
+
+StatusOr<bool> SnapshotComparison::Compare(DiffPosition* position,
+                                           std::vector<ListedDiffEntry>* entries) {
+  const InodeId id = position->inode;
+  const Inode* const before = View(&earlier_, id);
+  const Inode* const after = View(later_, id);
+  if (before == nullptr || after == nullptr || before == after || !IsInBoth(id)) return true;
+  const std::string path = PathIn(&earlier_, id);
+  // The position comes from the client, so each page checks the rights again.
+  bool checked = false;
+  const auto report = [&]() -> Status {
+    if (std::exchange(checked, true)) return Status::Ok();
+    RETURN_IF_ERROR(CheckMayRead(&earlier_, id));
+    RETURN_IF_ERROR(CheckMayRead(later_, id));
+    if (std::exchange(position->reported, true)) return Status::Ok();
+    entries->push_back({{DiffType::kModify, path}, id, id, before->directory});
+    return Status::Ok();
+  };
+  if (AttributesDiffer(*before, *after)) RETURN_IF_ERROR(report());
+  if (before->is_file()) return true;
+  while (true) {
+    const Snapshot* const one = position->at_deleted ? &earlier_ : later_;
+    const Snapshot* const other = position->at_deleted ? later_ : &earlier_;
+    Status listed;
+    bool stopped = false;
+    directory_.VisitChildren(one, id, std::string(position->after), [&](const Inode& child) {
+      const Inode* const there = View(other, child.id);
+      if (there == nullptr || directory_.snapshots().ParentOf(*there) != id ||
+          directory_.NameOf(*there) != directory_.NameOf(child)) {
+        listed = report();
+        if (listed.ok()) listed = ListChild(child, path, *position, entries);
+      }
+      stopped = is_full();
+      if (stopped) position->after = directory_.NameOf(child);
+      return listed.ok() && !stopped;
+    });
+    RETURN_IF_ERROR(listed);
+    if (stopped || position->at_deleted) return !stopped;
+    position->at_deleted = true;
+    position->after.clear();
+  }
+}
+
+Status SnapshotComparison::ListChild(const Inode& child, const std::string& path,
+                                     const DiffPosition& position,
+                                     std::vector<ListedDiffEntry>* entries) {
+  DiffEntry entry{position.at_deleted ? DiffType::kDelete : DiffType::kCreate,
+                  path + (path.empty() ? "" : "/") + std::string(directory_.NameOf(child))};
+  if (!position.at_deleted) {
+    if (IsInBoth(child.id)) return Status::Ok();  // It is listed where it came from.
+  } else if (IsBelowTop(later_, child.id)) {
+    RETURN_IF_ERROR(CheckMayRead(later_, child.id));
+    entry.type = DiffType::kRename;
+    entry.target = PathIn(later_, child.id);
+  }
+  const bool renamed = entry.type == DiffType::kRename;
+  entries->push_back({std::move(entry), position.inode, child.id, renamed});
+  return Status::Ok();
+}
+
+const Inode* SnapshotComparison::View(const Snapshot* snapshot, InodeId id) {
+  ++steps_;
+  return snapshot == nullptr ? directory_.Find(id) : directory_.snapshots().View(id, *snapshot);
+}
+
+// The count of steps ends the climb if the versions of a damaged image form a circle.
+bool SnapshotComparison::IsBelowTop(const Snapshot* snapshot, InodeId id) {
+  for (size_t depth = 0; id != top_; ++depth) {
+    const Inode* const inode = View(snapshot, id);
+    if (inode == nullptr || depth > kMaxPathBytes) return false;
+    id = directory_.snapshots().ParentOf(*inode);
+  }
+  return true;
+}
+
+bool SnapshotComparison::IsInBoth(InodeId id) {
+  if (!IsBelowTop(&earlier_, id)) return false;
+  while (id != top_) {
+    const InodeId parent = directory_.snapshots().ParentOf(*View(&earlier_, id));
+    const Inode* const after = View(later_, id);
+    if (after == nullptr) return false;
+    // What has stayed in its directory is below the top if that directory is.
+    if (directory_.snapshots().ParentOf(*after) != parent && !IsBelowTop(later_, id)) return false;
+    id = parent;
+  }
+  return true;
+}
+
+std::string SnapshotComparison::PathIn(const Snapshot* snapshot, InodeId id) {
+  std::vector<std::string_view> names;
+  while (id != top_) {
+    const Inode& inode = *View(snapshot, id);
+    names.push_back(directory_.NameOf(inode));
+    id = directory_.snapshots().ParentOf(inode);
+  }
+  std::string path;
+  for (auto name = names.rbegin(); name != names.rend(); ++name) {
+    if (!path.empty()) path += '/';
+    path += *name;
+  }
+  return path;
+}
+
+// The entries of a difference name what is in a directory, so all on the way must be readable.
+Status SnapshotComparison::CheckMayRead(const Snapshot* snapshot, InodeId id) {
+  while (true) {
+    const Inode* const inode = View(snapshot, id);
+    if (inode == nullptr) return Status::Ok();
+    if (inode->directory) RETURN_IF_ERROR(checker_.CheckInode(*inode, FsAction::kRead));
+    if (id == top_) return Status::Ok();
+    id = directory_.snapshots().ParentOf(*inode);
+  }
+}
+
+bool SnapshotComparison::AttributesDiffer(const Inode& before, const Inode& after) const {
+  return before.access != after.access || before.replication != after.replication ||
+         directory_.ExtrasOf(before) != directory_.ExtrasOf(after) ||
+         (before.is_file() && !HaveSameBytes(directory_, before, after));
+}
+
+}  // namespace tusk::namenode
