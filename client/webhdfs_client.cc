@@ -49,11 +49,11 @@ class WebHdfsWriter final : public FileWriter {
  private:
   // An answer before the end of the body is a refusal, and says more than a broken connection does.
   Status SendChunk(std::string_view bytes) {
-    Status sent = exchange_->has_answer()
+    Status sent = exchange_->HasAnswer()
                       ? UnavailableError("the DataNode has ended the upload of " + path_)
                       : exchange_->Write(bytes);
     if (sent.ok()) return sent;
-    if (exchange_->has_answer()) {
+    if (exchange_->HasAnswer()) {
       status_ = WebHdfsConnection::Finish(*exchange_, /*breaks_off=*/true).status();
     }
     if (status_.ok()) status_ = sent;

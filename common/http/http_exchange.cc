@@ -18,7 +18,8 @@ HttpExchange::HttpExchange(Socket socket, HostPort server, const HttpClientOptio
     : server_(std::move(server)),
       options_(options),
       socket_(std::move(socket)),
-      parser_(MessageParser::Kind::kResponse, options.max_header_bytes) {}
+      parser_(std::make_unique<MessageParser>(MessageParser::Kind::kResponse,
+                                              options.max_header_bytes)) {}
 
 Status HttpExchange::Begin(std::string_view method, std::string_view target, bool has_body) {
   has_body_ = has_body;
@@ -38,28 +39,41 @@ Status HttpExchange::Write(std::string_view piece) {
   return socket_.SendParts(chunk, NextDeadline());
 }
 
+bool HttpExchange::HasAnswer() {
+  while (!parser_->header_done() && !socket_.IsIdleAndOpen()) {
+    if (!Fill().ok()) return true;  // Finish will meet the error again.
+  }
+  return parser_->header_done();
+}
+
 StatusOr<HttpClientResponse> HttpExchange::Finish(bool breaks_off) {
   if (has_body_ && !breaks_off) {
     IgnoreError(socket_.SendAll("0\r\n\r\n", NextDeadline()), "the answer says more, if it comes");
   }
-  while (!parser_.header_done()) RETURN_IF_ERROR(Fill());
-  return HttpClientResponse{.status = parser_.status(), .headers = parser_.headers()};
+  while (!parser_->header_done()) RETURN_IF_ERROR(Fill());
+  return HttpClientResponse{.status = parser_->status(), .headers = parser_->headers()};
 }
 
 Status HttpExchange::Fill() {
+  constexpr int kMostInterimAnswers = 8;
   std::array<char, 64 << 10> buffer;
   ASSIGN_OR_RETURN(const size_t got,
                    socket_.ReceiveSome(buffer.data(), buffer.size(), NextDeadline()));
   if (got == 0) {
-    if (parser_.header_done()) return parser_.FeedEnd().WithContext(socket_.peer());
+    if (parser_->header_done()) return parser_->FeedEnd().WithContext(socket_.peer());
     return UnavailableError(socket_.peer() + " closed without an answer");
   }
   unparsed_.append(buffer.data(), got);
   while (!unparsed_.empty()) {
-    const StatusOr<size_t> taken = parser_.Feed(unparsed_, &unread_);
+    const StatusOr<size_t> taken = parser_->Feed(unparsed_, &unread_);
     if (!taken.ok()) return DataLossError(socket_.peer() + ": " + taken.status().message());
     if (*taken == 0) break;
     unparsed_.erase(0, *taken);
+    if (parser_->header_done() && parser_->status() / 100 == 1 &&
+        ++interim_answers_ <= kMostInterimAnswers) {
+      parser_ = std::make_unique<MessageParser>(MessageParser::Kind::kResponse,
+                                                options_.max_header_bytes);
+    }
   }
   if (unparsed_.size() <= options_.max_header_bytes) return Status::Ok();
   return DataLossError(socket_.peer() + ": not HTTP: a line has no end");
@@ -67,19 +81,19 @@ Status HttpExchange::Fill() {
 
 StatusOr<size_t> HttpExchange::Read(char* to, size_t size) {
   // A body of a known length has no framing, so it can go straight to the caller.
-  if (unread_.empty() && !parser_.done() && parser_.content_length() >= 0) {
+  if (unread_.empty() && !parser_->done() && parser_->content_length() >= 0) {
     ASSIGN_OR_RETURN(const size_t got, socket_.ReceiveSome(to, size, NextDeadline()));
     if (got == 0) return DataLossError(socket_.peer() + " closed in the middle of an answer");
-    return parser_.Feed({to, got}, [](std::string_view) {});
+    return parser_->Feed({to, got}, [](std::string_view) {});
   }
-  while (unread_.empty() && !parser_.done()) RETURN_IF_ERROR(Fill());
+  while (unread_.empty() && !parser_->done()) RETURN_IF_ERROR(Fill());
   const size_t count = unread_.copy(to, size);
   unread_.erase(0, count);
   return count;
 }
 
 StatusOr<std::string> HttpExchange::ReadAll() {
-  while (!parser_.done()) {
+  while (!parser_->done()) {
     RETURN_IF_ERROR(Fill());
     if (unread_.size() > options_.max_body_bytes) {
       return ResourceExhaustedError("the answer of " + socket_.peer() + " is larger than " +

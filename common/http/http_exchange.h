@@ -29,7 +29,7 @@ class HttpExchange {
   Status Begin(std::string_view method, std::string_view target, bool has_body);
   Status Write(std::string_view piece);
   // Whether the server has answered or closed already, which it does to refuse a body.
-  bool has_answer() const { return !socket_.IsIdleAndOpen(); }
+  bool HasAnswer();
   // Returns the answer without its body. The request's body is ended first, unless `breaks_off`.
   StatusOr<HttpClientResponse> Finish(bool breaks_off = false);
   // Up to `size` bytes of the answer's body; 0 at its end.
@@ -40,13 +40,15 @@ class HttpExchange {
  private:
   HttpExchange(Socket socket, HostPort server, const HttpClientOptions& options);
   Deadline NextDeadline() const { return Deadline::After(options_.timeout); }
-  // Receives and parses some more of the answer.
+  // Receives and parses some more of the answer. Interim answers (1xx) are dropped: Hadoop's
+  // DataNodes send "100 Continue" unasked.
   Status Fill();
 
   const HostPort server_;
   const HttpClientOptions options_;
   Socket socket_;
-  MessageParser parser_;
+  std::unique_ptr<MessageParser> parser_;
+  int interim_answers_ = 0;
   bool has_body_ = false;
   std::string unparsed_;
   std::string unread_;  // of the body

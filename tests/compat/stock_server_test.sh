@@ -35,6 +35,10 @@ hdfs dfs -get -t 4 /user/me/many "$scratch/many2"
 diff -r "$scratch/many" "$scratch/many2" || fail "a folder of files"
 hdfs dfs -getmerge '/user/me/many/f1[01]' "$scratch/merged"
 cat "$scratch/many/f10" "$scratch/many/f11" | cmp - "$scratch/merged" || fail "-getmerge of a pattern"
+web=webhdfs://$stock_http
+put "$scratch/file" "$web/user/me/web"
+hdfs dfs -appendToFile "$scratch/file" "$web/user/me/web"
+hdfs dfs -cat "$web/user/me/web" | cmp - <(cat "$scratch/file" "$scratch/file") || fail "there and back over Hadoop's WebHDFS"
 
 # What it says of the file.
 expect_contains "$(hdfs dfs -ls /user/me/in)" " 3500000 "
