@@ -28,8 +28,8 @@ bool ServicePolicy::AccessList::Has(const User& user) const {
 StatusOr<ServicePolicy> ServicePolicy::FromConfiguration(const Configuration& conf) {
   ServicePolicy policy;
   for (const char* const name :
-       {"client", "ha.service", "get.user.mappings", "refresh.policy", "refresh.user.mappings",
-        "refresh.callqueue", "refresh.generic", "reconfiguration"}) {
+       {"client", "namenode", "ha.service", "get.user.mappings", "refresh.policy",
+        "refresh.user.mappings", "refresh.callqueue", "refresh.generic", "reconfiguration"}) {
     const std::string base = std::string("security.") + name + ".protocol";
     const auto read = [&](const std::string& suffix,
                           const char* fallback) -> StatusOr<std::string> {

@@ -27,6 +27,7 @@
 #include "namenode/rpc/call_entry.h"
 #include "namenode/rpc/client_namenode_service.h"
 #include "namenode/rpc/ha_service.h"
+#include "namenode/rpc/namenode_protocol.h"
 #include "namenode/rpc/other_namenodes.h"
 #include "namenode/server/execute_again.h"
 #include "namenode/server/open_journal.h"
@@ -388,6 +389,7 @@ class NamenodeServer::Parts final : public LogGate {
     rpc_->Add(calls_->Guard(UserMappingsCalls(&groups_)));
     rpc_->Add(administration_->Authorized("security.ha.service.protocol.acl",
                                           HaServiceProtocol(role_in_pair(), namesystem_.get())));
+    rpc_->Add(calls_->Guard(NamenodeProtocolCalls(storage_->info())));
     return rpc_->Start();
   }
 
