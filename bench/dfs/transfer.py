@@ -27,7 +27,7 @@ DELETE_SOON = {"dfs.heartbeat.interval": 1, "dfs.namenode.redundancy.interval.se
 def measure(bench):
     folder = bench.new_folder("transfer")
     source = folder / "source"
-    make_source(source)
+    make_source(source, BYTES)
     rows = []
     with Cluster(bench) as cluster, Hadoop(bench, yarn=False, settings=DELETE_SOON) as hadoop:
         for replication, copies, headline in ((1, "1 synced copy", "put of 1 GiB, one replica"),
@@ -49,10 +49,10 @@ def measure(bench):
             Row("get of 1 GiB over TCP, as from another machine", over_tcp, "s", *cached, hadoop=on_hadoop)]
 
 
-def make_source(path):
+def make_source(path, size):
     piece = os.urandom(1 << 20)
     with open(path, "wb") as out:
-        for i in range(BYTES >> 20):
+        for i in range(size >> 20):
             out.write(i.to_bytes(8, "big") + piece[8:])
         os.fsync(out.fileno())
 

@@ -1,15 +1,15 @@
 // Makes the storage directory of a NameNode with so many files of one block each: the input of the
 // questions how fast such a NameNode starts and how much memory a file takes in it.
 //
-//   bench_make_namespace NAME_DIR FILES
+//   bench_make_namespace NAME_DIR FILES [FILES_PER_DIRECTORY=100]
 //
-// 100 files per directory, names of 12 characters. The state is made by the code that replays
+// Names have 12 characters. The state is made by the code that replays
 // edits, and written by the checkpointer, as a NameNode's own image.
-#include <charconv>
 #include <cstdio>
 #include <string>
 
 #include "common/base/clock.h"
+#include "common/base/text.h"
 #include "common/io/env.h"
 #include "namenode/edits/image.h"
 #include "namenode/edits/storage_dir.h"
@@ -21,7 +21,6 @@
 namespace tusk::namenode {
 namespace {
 
-constexpr int64_t kFilesPerDirectory = 100;
 constexpr int64_t kNowMs = 1'700'000'000'000;
 
 std::string Name(const char* prefix, int64_t number) {
@@ -33,9 +32,9 @@ class NamespaceMaker {
  public:
   explicit NamespaceMaker(NamespaceState* state) : state_(state) {}
 
-  Status Make(int64_t files) {
+  Status Make(int64_t files, int64_t per_directory) {
     for (int64_t i = 0; i < files; ++i) {
-      if (i % kFilesPerDirectory == 0) RETURN_IF_ERROR(AddDirectory(i / kFilesPerDirectory));
+      if (i % per_directory == 0) RETURN_IF_ERROR(AddDirectory(i / per_directory));
       RETURN_IF_ERROR(AddFile(i));
     }
     return Status::Ok();
@@ -114,7 +113,7 @@ Status WriteImage(Checkpointer* checkpointer, TxId last) {
   return checkpointer->Finish().status();
 }
 
-Status Run(const std::string& dir, int64_t files) {
+Status Run(const std::string& dir, int64_t files, int64_t per_directory) {
   RETURN_IF_ERROR(StorageDir::Format(Env::Posix(), dir, "CID-bench", "127.0.0.1", kNowMs).status());
   ASSIGN_OR_RETURN(const auto storage, StorageDir::Open(Env::Posix(), dir));
   ASSIGN_OR_RETURN(const auto image, Image::Open(storage->image_dir()));
@@ -124,7 +123,7 @@ Status Run(const std::string& dir, int64_t files) {
   state.directory.set_observer(&checkpointer);
   state.directory.Format("alice", "staff", kNowMs);
   NamespaceMaker maker(&state);
-  RETURN_IF_ERROR(maker.Make(files));
+  RETURN_IF_ERROR(maker.Make(files, per_directory));
   RETURN_IF_ERROR(WriteImage(&checkpointer, maker.last_txid()));
   state.directory.set_observer(nullptr);
   return Status::Ok();
@@ -134,14 +133,13 @@ Status Run(const std::string& dir, int64_t files) {
 }  // namespace tusk::namenode
 
 int main(int argc, char** argv) {
-  const std::string count = argc == 3 ? argv[2] : "";
-  int64_t files = -1;
-  const auto parsed = std::from_chars(count.data(), count.data() + count.size(), files);
-  if (parsed.ec != std::errc() || parsed.ptr != count.data() + count.size() || files < 0) {
-    std::fprintf(stderr, "usage: bench_make_namespace NAME_DIR FILES\n");
+  const auto files = tusk::ParseNumberWithin<int64_t>(argc >= 3 ? argv[2] : "", 0);
+  const auto per_directory = tusk::ParseNumberWithin<int64_t>(argc == 4 ? argv[3] : "100", 1);
+  if (argc > 4 || !files.has_value() || !per_directory.has_value()) {
+    std::fprintf(stderr, "usage: bench_make_namespace NAME_DIR FILES [FILES_PER_DIRECTORY]\n");
     return 2;
   }
-  const tusk::Status status = tusk::namenode::Run(argv[1], files);
+  const tusk::Status status = tusk::namenode::Run(argv[1], *files, *per_directory);
   if (status.ok()) return 0;
   std::fprintf(stderr, "bench_make_namespace: %s\n", status.ToString().c_str());
   return 1;
