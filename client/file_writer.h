@@ -41,6 +41,7 @@ class HdfsFileWriter final : public FileWriter {
   void Abort() override;
   int64_t position() const override { return position_; }
   std::vector<DatanodeInfo> pipeline() const override;
+  InodeId file_id() const { return file_.file_id; }
 
  private:
   // The bytes of the block so far, those waiting in pending_ included.

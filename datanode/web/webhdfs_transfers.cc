@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "client/dfs_client.h"
+#include "client/file_writer.h"
+#include "client/safe_mode_wait.h"
 #include "common/base/hex.h"
 #include "common/base/log.h"
 #include "common/base/random.h"
@@ -32,12 +34,14 @@ class Download final : public HttpBodyReader {
 
 class Upload final : public HttpBodyReceiver {
  public:
-  // `id` tells the file from another one that may take its path meanwhile.
-  Upload(std::shared_ptr<FileSystem> fs, std::string path, InodeId id, bool is_new,
-         std::unique_ptr<FileWriter> file)
-      : fs_(std::move(fs)),
+  // `file` has come from `fs`, which works with `context`.
+  Upload(std::shared_ptr<client::ClientContext> context, std::shared_ptr<FileSystem> fs,
+         std::string path, bool is_new, std::unique_ptr<FileWriter> file)
+      : context_(std::move(context)),
+        fs_(std::move(fs)),
         path_(std::move(path)),
-        id_(id),
+        by_id_("/.reserved/.inodes/" +
+               std::to_string(dynamic_cast<client::HdfsFileWriter&>(*file).file_id().value())),
         is_new_(is_new),
         file_(std::move(file)),
         former_length_(file_->position()) {}
@@ -47,8 +51,11 @@ class Upload final : public HttpBodyReceiver {
   HttpResponse Finish(const Status& outcome) override {
     const Status written = outcome.ok() ? file_->Close() : outcome;
     if (!written.ok()) {
+      LOG_INFO("webhdfs upload failed path={} error={}", path_, written);
       const Status undone = TakeBack();
-      LOG_INFO("webhdfs upload failed path={} error={} taken_back={}", path_, written, undone);
+      if (!undone.ok() && undone.reason() != Reason::kFileNotFound) {
+        LOG_WARN("a part of a failed upload stays in its file path={} error={}", path_, undone);
+      }
       return webhdfs::ErrorAnswer(written);
     }
     HttpResponse response = HttpResponse::Empty(is_new_ ? 201 : 200);
@@ -64,7 +71,7 @@ class Upload final : public HttpBodyReceiver {
     // If its last block has not been reported yet, that takes a block recovery: ten seconds at most.
     for (int tries = 0; tries < 500; ++tries) {
       ASSIGN_OR_RETURN(const bool recovered,
-                       fs_->protocol()->RecoverLease(path_, "DFSClient_WEBHDFS_recovery"));
+                       fs_->protocol()->RecoverLease(by_id_, "DFSClient_WEBHDFS_recovery"));
       if (recovered) return Status::Ok();
       std::this_thread::sleep_for(std::chrono::milliseconds(20));
     }
@@ -77,34 +84,32 @@ class Upload final : public HttpBodyReceiver {
     } else {
       RETURN_IF_ERROR(CloseAfterFailure());  // Only a closed file can be cut.
     }
-    ASSIGN_OR_RETURN(const FileStatus now, fs_->GetStatus(path_));
-    if (now.file_id != id_ || now.length > file_->position()) {
-      return AbortedError("somebody else has changed the file");
-    }
-    return is_new_ ? fs_->Delete(path_, /*recursive=*/false).status()
-                   : fs_->Truncate(path_, former_length_).status();
+    ASSIGN_OR_RETURN(const FileStatus now, fs_->GetStatus(by_id_));
+    if (now.length > file_->position()) return AbortedError("somebody else has changed the file");
+    return client::AfterSafeMode(*context_, [this] {
+      return is_new_ ? fs_->Delete(by_id_, /*recursive=*/false).status()
+                     : fs_->Truncate(by_id_, former_length_).status();
+    });
   }
 
+  const std::shared_ptr<client::ClientContext> context_;
   const std::shared_ptr<FileSystem> fs_;
   const std::string path_;
-  const InodeId id_;
+  const std::string by_id_;  // This path stays the file's when it is renamed or replaced.
   const bool is_new_;
   const std::unique_ptr<FileWriter> file_;
   const int64_t former_length_;
 };
 
-StatusOr<HttpResponse> ReceiveInto(const std::shared_ptr<FileSystem>& fs, const std::string& path,
-                                   bool is_new, std::unique_ptr<FileWriter> file) {
-  // Without the id the upload goes on, but cannot be taken back.
-  const InodeId id = fs->GetStatus(path).value_or({}).file_id;
+HttpResponse ReceiveInto(std::shared_ptr<Upload> upload) {
   HttpResponse response;
-  response.receiver = std::make_shared<Upload>(fs, path, id, is_new, std::move(file));
+  response.receiver = std::move(upload);
   response.patience = kTransferPatience;
   return response;
 }
 
-StatusOr<HttpResponse> ServeCreate(const std::shared_ptr<FileSystem>& fs,
-                                   const webhdfs::Request& request, FsPermission unmasked) {
+StatusOr<std::unique_ptr<FileWriter>> CreateFile(FileSystem& fs, const webhdfs::Request& request,
+                                                 FsPermission unmasked) {
   CreateOptions options{.overwrite = request.overwrite,
                         .create_parent = request.create_parent,
                         .replication = static_cast<int32_t>(request.replication.value_or(0)),
@@ -120,8 +125,7 @@ StatusOr<HttpResponse> ServeCreate(const std::shared_ptr<FileSystem>& fs,
                                 Reason::kUnsupportedOperation);
     }
   }
-  ASSIGN_OR_RETURN(std::unique_ptr<FileWriter> file, fs->Create(request.path, options));
-  return ReceiveInto(fs, request.path, /*is_new=*/true, std::move(file));
+  return fs.Create(request.path, options);
 }
 
 StatusOr<HttpResponse> ServeOpen(FileSystem& fs, const webhdfs::Request& request) {
@@ -161,8 +165,8 @@ WebHdfsTransfers::WebHdfsTransfers(const WebHdfsOptions& options, HttpServer* se
   webhdfs::AddRoutes(server, options.service, std::bind_front(&WebHdfsTransfers::Serve, this));
 }
 
-std::shared_ptr<FileSystem> WebHdfsTransfers::ClientFor(const webhdfs::Request& request,
-                                                        uint16_t umask) {
+std::shared_ptr<client::ClientContext> WebHdfsTransfers::ContextFor(const webhdfs::Request& request,
+                                                                    uint16_t umask) {
   auto context = std::make_shared<client::ClientContext>();
   context->options = *client_;
   context->options.user = request.acting_user();
@@ -179,7 +183,7 @@ std::shared_ptr<FileSystem> WebHdfsTransfers::ClientFor(const webhdfs::Request& 
       service.addresses, [&](const HostPort& address) { return address.ToString() == sender; });
   context->namenode = MakeClientProtocolStub(&rpc_, std::move(service));
   context->datanodes = client::MakeDatanodeConnector(context->options, &rpc_);
-  return std::make_shared<client::DfsClient>(std::move(context));
+  return context;
 }
 
 StatusOr<HttpResponse> WebHdfsTransfers::Serve(const webhdfs::Request& request) {
@@ -193,14 +197,16 @@ StatusOr<HttpResponse> WebHdfsTransfers::Serve(const webhdfs::Request& request) 
   const FsPermission masked = request.permission.value_or(kNewFilePermission);
   const FsPermission unmasked{
       static_cast<uint16_t>(request.unmasked_permission.value_or(masked).bits | masked.bits)};
-  const auto fs = ClientFor(request, static_cast<uint16_t>(unmasked.bits & ~masked.bits));
+  const auto context = ContextFor(request, static_cast<uint16_t>(unmasked.bits & ~masked.bits));
+  const std::shared_ptr<FileSystem> fs = std::make_shared<client::DfsClient>(context);
   const std::string call = request.method + " " + request.op;
   if (call == "GET OPEN") return ServeOpen(*fs, request);
   if (call == "GET GETFILECHECKSUM") return ServeChecksum(*fs, request.path);
-  if (call == "PUT CREATE") return ServeCreate(fs, request, unmasked);
-  if (call == "POST APPEND") {
-    ASSIGN_OR_RETURN(std::unique_ptr<FileWriter> file, fs->Append(request.path));
-    return ReceiveInto(fs, request.path, /*is_new=*/false, std::move(file));
+  if (const bool is_new = call == "PUT CREATE"; is_new || call == "POST APPEND") {
+    ASSIGN_OR_RETURN(std::unique_ptr<FileWriter> file,
+                     is_new ? CreateFile(*fs, request, unmasked) : fs->Append(request.path));
+    return ReceiveInto(
+        std::make_shared<Upload>(context, fs, request.path, is_new, std::move(file)));
   }
   return InvalidArgumentError("Invalid operation " + request.Text("op"), Reason::kBadParameter);
 }

@@ -13,6 +13,7 @@
 #include <memory>
 #include <string>
 
+#include "client/client_context.h"
 #include "client/client_options.h"
 #include "common/http/http_server.h"
 #include "common/rpc/client.h"
@@ -40,7 +41,8 @@ class WebHdfsTransfers {
 
  private:
   StatusOr<HttpResponse> Serve(const webhdfs::Request& request);
-  std::shared_ptr<FileSystem> ClientFor(const webhdfs::Request& request, uint16_t umask);
+  std::shared_ptr<client::ClientContext> ContextFor(const webhdfs::Request& request,
+                                                    uint16_t umask);
 
   const StatusOr<client::ClientOptions> client_;
   RpcClient rpc_;

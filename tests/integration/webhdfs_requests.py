@@ -94,3 +94,13 @@ for method, path, query, before in (("PUT", "/broken", "CREATE", None), ("POST",
     eventually(lambda path=path, before=before: length_of(path) == before)
 eventually(lambda: ask("POST", second_step("POST", "/slow0", "APPEND"), b"c")[0] == 200)
 assert ask("GET", second_step("GET", "/slow0", "OPEN")) == (200, b"abc")
+
+# So it does when the file has been renamed meanwhile, as logs are, and its name is another file's.
+for method, path, query, before in (("PUT", "/broken", "CREATE", None), ("POST", "/slow0", "APPEND", 3)):
+    with begin(method, second_step(method, path, query), len(data)) as upload:
+        upload.sendall(data[: 3 << 20])
+        eventually(lambda path=path: (length_of(path) or 0) >= 1 << 20)
+        assert ask("PUT", url_of(path, f"RENAME&destination={path}.1"))[0] == 200
+        assert ask("PUT", second_step("PUT", path, "CREATE"), b"new")[0] == 201
+    eventually(lambda path=path, before=before: length_of(path + ".1") == before)
+    assert ask("GET", second_step("GET", path, "OPEN")) == (200, b"new")
