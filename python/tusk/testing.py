@@ -7,6 +7,7 @@ import os
 import random
 import socket
 import subprocess
+import sys
 import tempfile
 from collections.abc import Mapping
 from contextlib import ExitStack, suppress
@@ -110,4 +111,12 @@ class Cluster:
         self.conf_dir, self.log_dir = os.path.join(folder, "conf"), os.path.join(folder, "logs")
         for name in _CONF_VARIABLES:
             cleanup.enter_context(variable_set(name, self.conf_dir))
+        _forget_connections()
+        cleanup.callback(_forget_connections)
         return ""
+
+
+def _forget_connections() -> None:
+    """fsspec, which pandas uses, keeps its connection to hdfs:/// and would go on with the cluster before."""
+    if module := sys.modules.get("fsspec.implementations.arrow"):
+        module.HadoopFileSystem.clear_instance_cache()

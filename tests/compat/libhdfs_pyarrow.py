@@ -12,6 +12,7 @@ import pandas as pd
 import pyarrow as pa
 import pyarrow.dataset as ds
 import tusk.libhdfs
+import tusk.testing
 from pyarrow import fs
 
 URI = sys.argv.pop()
@@ -88,6 +89,14 @@ class LibhdfsTest(unittest.TestCase):
         files = fsspec.filesystem("hdfs")
         files.pipe({"/spec/1.txt": b"one", "/spec/2.txt": b"two", "/spec/3.bin": b""})
         self.assertEqual(files.cat("/spec/*.txt"), {"/spec/1.txt": b"one", "/spec/2.txt": b"two"})
+
+    def test_pandas_turns_to_a_test_cluster_and_back(self):
+        frame = pd.DataFrame({"sales": [3]})
+        frame.to_csv("hdfs:///outer.csv")
+        with tusk.testing.Cluster(workers=1):
+            frame.to_csv("hdfs:///inner.csv")
+            self.assertEqual(fsspec.filesystem("hdfs").glob("/*.csv"), ["/inner.csv"])
+        self.assertEqual(fsspec.filesystem("hdfs").glob("/*er.csv"), ["/outer.csv"])
 
     def test_forked_workers_and_pickled_copies_go_on(self):
         put("/shared", b"same", pickle.loads(pickle.dumps(FILES)))
