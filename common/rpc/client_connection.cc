@@ -273,6 +273,10 @@ Status ClientConnection::ProcessInput() {
   }
   if (handshake_->done() && state_ == State::kHandshake) BecomeReady();
   while (state_ == State::kReady && input_.Next(&frame)) RETURN_IF_ERROR(OnAnswer(frame));
+  constexpr int64_t kHttpAsLength = 0x48545450;  // the letters "HTTP"
+  if (input_.broken() && input_.broken_length() == kHttpAsLength) {
+    return Lost("local", "this port speaks HTTP: use webhdfs://, or the NameNode's RPC port");
+  }
   if (input_.broken()) {
     return Lost("local", "an answer of " + std::to_string(input_.broken_length()) + " bytes");
   }

@@ -124,7 +124,7 @@ class Fsck {
     while (text.empty() && !finished_) {
       if (!std::exchange(begun_, true)) text += Head();
       if (finished_) break;
-      auto entries = ops::NextFsckEntries(*view_.namesystem, &cursor_, kEntriesPerPiece);
+      auto entries = NextEntries();
       if (entries.ok() && entries->empty()) entries = NextInSnapshots();
       if (!entries.ok()) {
         text += Broken(entries.status());
@@ -202,6 +202,34 @@ class Fsck {
     return text;
   }
 
+  static bool IsInSnapshot(const std::string& path) {
+    return (path + "/").find("/.snapshot/") != std::string::npos;
+  }
+
+  // The next ones of today's tree, or just the path itself if that leads into a snapshot.
+  StatusOr<std::vector<FsckEntry>> NextEntries() {
+    if (!IsInSnapshot(request_.path)) {
+      return ops::NextFsckEntries(*view_.namesystem, &cursor_, kEntriesPerPiece);
+    }
+    if (std::exchange(top_visited_, true)) return std::vector<FsckEntry>();
+    ASSIGN_OR_RETURN(const auto status,
+                     ops::GetLocatedFileInfo(*view_.namesystem, caller_, request_.path));
+    if (!status) return NotFoundError("no such path", Reason::kFileNotFound);
+    return std::vector{EntryInSnapshot(request_.path, *status)};
+  }
+
+  // A directory is noted for listing.
+  FsckEntry EntryInSnapshot(const std::string& path, const FileStatus& status) {
+    FsckEntry entry{.path = path, .status = status};
+    entry.status.flags = 0;
+    if (status.is_directory()) unlisted_.emplace_back(path, "");
+    if (!status.locations) return entry;
+    entry.open = status.locations->under_construction;
+    for (const LocatedBlock& one : status.locations->blocks)
+      entry.blocks.push_back(one.block.block);
+    return entry;
+  }
+
   // A page of a directory that a snapshot holds; none at the end.
   StatusOr<std::vector<FsckEntry>> NextInSnapshots() {
     std::vector<FsckEntry> entries;
@@ -215,15 +243,7 @@ class Fsck {
         unlisted_.emplace_back(directory, (*page)->entries.back().name);
       }
       for (const FileStatus& status : (*page)->entries) {
-        FsckEntry& entry = entries.emplace_back();
-        entry.path = JoinPath(directory, status.name);
-        entry.status = status;
-        entry.status.flags = 0;
-        if (status.is_directory()) unlisted_.emplace_back(entry.path, "");
-        if (!status.locations) continue;
-        entry.open = status.locations->under_construction;
-        for (const LocatedBlock& one : status.locations->blocks)
-          entry.blocks.push_back(one.block.block);
+        entries.push_back(EntryInSnapshot(JoinPath(directory, status.name), status));
       }
     }
     return entries;
@@ -320,8 +340,11 @@ class Fsck {
       }
       Count(entry, entry.blocks[i], *seen, &problems);
       if (Readable(*seen) > 0) continue;
-      corrupt_lines += fmt::format("blk_{}\t{}\t{}\n", entry.blocks[i].id.value(),
-                                   entry.status.replication, entry.path);
+      // Hadoop leaves the replication out for a file in a snapshot.
+      corrupt_lines +=
+          fmt::format("blk_{}\t{}{}\n", entry.blocks[i].id.value(),
+                      IsInSnapshot(entry.path) ? "" : fmt::format("{}\t", entry.status.replication),
+                      entry.path);
       (seen->corrupt > 0 ? damaged.corrupt : damaged.missing) += 1;
       (seen->corrupt > 0 ? damaged.corrupt_size : damaged.missing_size) +=
           entry.blocks[i].num_bytes;
@@ -520,6 +543,7 @@ class Fsck {
   std::map<InodeId, WaitingRecovery> waiting_;         // as of the beginning
   Totals totals_;
   bool begun_ = false;
+  bool top_visited_ = false;  // of a path in a snapshot
   bool finished_ = false;
 };
 

@@ -151,6 +151,11 @@ void AddNamenodePages(HttpServer* server, const NamenodeView& view, const WebOpt
   const BrowserGuard& guard = options.service.guard;
   server->Route("GET", "/",
                 [view, links](HttpRequest& request) { return StatusPage(view, links, request); });
+  // Guides to Hadoop name these two pages.
+  server->Route("GET", "/dfshealth.html",
+                [](HttpRequest&) { return HttpResponse::Redirect("/", 302); });
+  server->Route("GET", "/explorer.html",
+                [](HttpRequest&) { return HttpResponse::Redirect("/files", 302); });
   // Load balancers ask this: 200 where writes may go.
   server->Route("GET", "/isActive", [view](HttpRequest&) {
     return view.IsActive() ? HttpResponse::Text(200, "I am Active!\n")

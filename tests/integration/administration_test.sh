@@ -58,6 +58,13 @@ printf 'rubbish!' | dd of="$(find "$cluster" -name "$block")" conv=notrunc statu
 expect_failure hdfs dfs -D dfs.client.max.block.acquire.failures=0 -cat /kept/damaged
 listed() { [[ $(hdfs fsck / -list-corruptfileblocks) == *"$block"$'\t1\t/kept/damaged'*"has 1 CORRUPT blocks" ]]; }
 eventually 20 listed
+hdfs dfsadmin -allowSnapshot /kept
+hdfs dfs -createSnapshot /kept s
+for path in .snapshot .snapshot/s .snapshot/s/damaged; do
+  expect_contains "$(hdfs fsck /kept/$path -list-corruptfileblocks || true)" "$block"$'\t/kept/.snapshot/s/damaged'
+done
+expect_contains "$(hdfs fsck /kept/.snapshot/s/whole -files)" "whole 2500000 bytes"
+hdfs dfs -deleteSnapshot /kept s
 hdfs dfsadmin -metasave meta.txt
 expect_contains "$(cat "$cluster/logs/meta.txt")" $'Blocks currently missing: 1\n/kept/damaged: '"$block"
 expect_failure as bob fsck / -delete

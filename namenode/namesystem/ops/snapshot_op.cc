@@ -30,8 +30,8 @@ std::string NameAfterTime(int64_t now_ms) {
 }
 
 Status CheckSnapshotName(const OpContext& ns, const std::string& name) {
-  if (name.empty() || name == kSnapshotList || name.find('/') != std::string::npos ||
-      name.size() > NameArena::kMaxName) {
+  if (name.empty() || name == kSnapshotList || name == "." || name == ".." ||
+      name.find_first_of("/:") != std::string::npos || name.size() > NameArena::kMaxName) {
     return InvalidArgumentError("Invalid path name Invalid snapshot name: " + Shown(name),
                                 Reason::kInvalidPath);
   }
