@@ -3,6 +3,7 @@
 #include <cstdio>
 #include <thread>
 
+#include "cli/commands/dfs/avro_file.h"
 #include "cli/commands/dfs/sequence_text.h"
 #include "cli/commands/dfs/shell_command.h"
 #include "cli/commands/dfs/transfer.h"
@@ -90,7 +91,8 @@ Status PrintText(const PathItem& item, bool verify) {
   head.resize(size);
   if (head.starts_with("SEQ")) return PrintSequenceFile(file.get(), head);
   if (head.starts_with("Obj\x01")) {
-    return UnimplementedError("`" + item.text + "': Avro files are not supported yet");
+    return PrintAvroFile([&file](char* to, size_t most) { return file->Read(to, most); },
+                         &WriteStdout);
   }
   const CompressionFormat format = FormatOf(item, head);
   // An empty file is no stream of any format, and has no text either.
