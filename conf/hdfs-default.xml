@@ -511,4 +511,19 @@
     <value>3</value>
     <description>`dfsadmin -saveNamespace -beforeShutdown` saves if more checkpoints are overdue.</description>
   </property>
+  <property>
+    <name>dfs.namenode.inotify.max.events.per.rpc</name>
+    <value>1000</value>
+    <description>An answer to an inotify client ends with the edit that brings it to so many events.</description>
+  </property>
+  <property>
+    <name>tusk.namenode.inotify.buffer.size</name>
+    <value>1m</value>
+    <description>Memory in which a NameNode keeps the latest inotify events, about 100 bytes each.</description>
+  </property>
+  <property>
+    <name>tusk.namenode.inotify.watched.buffer.size</name>
+    <value>64m</value>
+    <description>What that memory may grow to once a client has asked this NameNode for events.</description>
+  </property>
 </configuration>

@@ -25,8 +25,26 @@ inline constexpr IntKey kCheckpointsMissedAtShutdown{
     .min = 0,
     .max = 1000,
     .doc = "`dfsadmin -saveNamespace -beforeShutdown` saves if more checkpoints are overdue."};
+inline constexpr IntKey kMaxEventsPerCall{
+    .name = "dfs.namenode.inotify.max.events.per.rpc",
+    .fallback = 1000,
+    .min = 1,
+    .max = INT32_MAX,
+    .doc = "An answer to an inotify client ends with the edit that brings it to so many events."};
+inline constexpr SizeKey kEventBuffer{
+    .name = "tusk.namenode.inotify.buffer.size",
+    .fallback = 1 * kMiB,
+    .min = 64 * kKiB,
+    .doc = "Memory in which a NameNode keeps the latest inotify events, about 100 bytes each."};
+inline constexpr SizeKey kWatchedEventBuffer{
+    .name = "tusk.namenode.inotify.watched.buffer.size",
+    .fallback = 64 * kMiB,
+    .min = 0,
+    .doc = "What that memory may grow to once a client has asked this NameNode for events."};
 
 inline constexpr KeyRef kCoreAdminKeys[] = {&kSafelyDeleteLimit, &kAuditCallerContext};
-inline constexpr KeyRef kHdfsAdminKeys[] = {&kAuditLogFile, &kCheckpointsMissedAtShutdown};
+inline constexpr KeyRef kHdfsAdminKeys[] = {&kAuditLogFile, &kCheckpointsMissedAtShutdown,
+                                            &kMaxEventsPerCall, &kEventBuffer,
+                                            &kWatchedEventBuffer};
 
 }  // namespace tusk::keys

@@ -18,3 +18,6 @@ tusk_library(common_rpc_recovery_admin SRCS recovery_admin_stub.cc
              DEPS common_rpc common_protocol proto_tusk_recovery_admin)
 tusk_library(common_rpc_hdfs_admin SRCS hdfs_admin_stub.cc
              DEPS common_rpc common_protocol proto_hadoop_client_namenode proto_hadoop_client_datanode)
+tusk_library(common_rpc_events SRCS event_stub.cc DEPS common_rpc_hdfs proto_hadoop_inotify)
+tusk_library(common_rpc_reconfigurer SRCS reconfigurer.cc
+             DEPS common_base common_concurrent common_config proto_hadoop_client_datanode)

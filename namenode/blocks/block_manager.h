@@ -218,6 +218,12 @@ class BlockManager {
   };
   Totals GetTotals() const EXCLUDES(mu_);
   const BlockManagerOptions& options() const { return options_; }
+  // `limit` is max_streams_per_node, max_streams_hard_limit or work_multiplier_per_node. These are
+  // read under the lock alone. The next round of re-replication goes by the new value.
+  void SetCopyLimit(int32_t BlockManagerOptions::* limit, int32_t value) EXCLUDES(mu_) {
+    MutexLock lock(mu_);
+    options_.*limit = value;
+  }
 
  private:
   // What applying changes asks for, to be done without the lock.
@@ -332,8 +338,9 @@ class BlockManager {
                               const std::vector<StorageIndex>& storages,
                               const std::string& client_host) const REQUIRES(mu_);
 
+  BlockManagerOptions options_;  // constant but for SetCopyLimit
+
   // Constant after construction.
-  const BlockManagerOptions options_;
   DatanodeManager* const datanodes_;
   const Clock* const clock_;
   Timer* const timer_;

@@ -10,10 +10,13 @@ tusk_library(namenode_namesystem
                   ops/rename_op.cc ops/shared.cc ops/skip_ids_op.cc ops/snapshot_diff_op.cc ops/snapshot_op.cc
                   ops/summary_op.cc ops/truncate_op.cc ops/waiting_recovery_op.cc ops/xattr_op.cc
                   ops/inspection_op.cc
+                  edit_events.cc event_history.cc ops/system_attributes_op.cc
              DEPS namenode_blocks namenode_edits common_base common_concurrent common_fault common_io
                   common_protocol common_security proto_tusk_edits)
 tusk_test(namenode_namesystem_test
           SRCS backup_test.cc callers_test.cc concurrency_test.cc directory_test.cc full_disk_test.cc
                namesystem_test.cc restart_test.cc salvage_test.cc skip_ids_test.cc writing_test.cc
                features_test.cc snapshot_model_test.cc waiting_recovery_test.cc
+          DEPS namenode_namesystem common_testing LABELS unit)
+tusk_test(namenode_events_test SRCS event_history_test.cc ops/system_attributes_test.cc
           DEPS namenode_namesystem common_testing LABELS unit)

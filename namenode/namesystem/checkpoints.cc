@@ -154,14 +154,17 @@ void Checkpoints::SaveNamespace(std::function<void(StatusOr<Image*>)> take) {
 }
 
 void Checkpoints::Backup(const NamespaceInfo& info, const std::string& scratch,
-                         std::function<void(StatusOr<NamespaceBackup>)> done) {
-  SaveNamespace([this, info, scratch, done = std::move(done)](const StatusOr<Image*>& image) {
-    done(image.ok() ? CopyImage(info, scratch, *image) : image.status());
-  });
+                         std::function<void(StatusOr<NamespaceBackup>)> done,
+                         const std::string& keep_as) {
+  SaveNamespace(
+      [this, info, scratch, keep_as, done = std::move(done)](const StatusOr<Image*>& image) {
+        done(image.ok() ? CopyImage(info, scratch, keep_as, *image) : image.status());
+      });
 }
 
 StatusOr<NamespaceBackup> Checkpoints::CopyImage(const NamespaceInfo& info,
-                                                 const std::string& scratch, Image* image) const {
+                                                 const std::string& scratch,
+                                                 const std::string& keep_as, Image* image) const {
   Env* const disk = Env::Posix();
   BackupHead head{.info = info, .epoch = ns_.edit_log().epoch(), .time_ms = ns_.NowMs()};
   const auto check_room = [&]() -> Status {
@@ -175,6 +178,11 @@ StatusOr<NamespaceBackup> Checkpoints::CopyImage(const NamespaceInfo& info,
     RETURN_IF_ERROR(WriteBackup(image, &head, disk, scratch, check_room));
     ASSIGN_OR_RETURN(std::shared_ptr<File> file, disk->Open(scratch, OpenMode::kRead));
     ASSIGN_OR_RETURN(const int64_t bytes, file->Size());
+    if (!keep_as.empty()) {
+      RETURN_IF_ERROR(file->Sync());
+      RETURN_IF_ERROR(disk->Rename(scratch, keep_as));
+      RETURN_IF_ERROR(disk->SyncDir(ParentDir(keep_as)));
+    }
     return NamespaceBackup{.file = std::move(file), .bytes = bytes, .txid = head.tag.txid};
   };
   StatusOr<NamespaceBackup> backup = copy();

@@ -39,8 +39,9 @@ class Checkpoints {
   // error says why there is none.
   void SaveNamespace(Saver take);
   // The same, and a copy of it. `scratch`: a file for the time being, on the NameNode's disk.
+  // With `keep_as`, a path in the same folder, the copy stays there durably.
   void Backup(const NamespaceInfo& info, const std::string& scratch,
-              std::function<void(StatusOr<NamespaceBackup>)> done);
+              std::function<void(StatusOr<NamespaceBackup>)> done, const std::string& keep_as = "");
   // The log is lost: writes all that was applied into the image, durable or not, as of edit `txid`.
   // Waits. Afterwards the process has to start again from that image.
   Status SaveForNewLog(TxId txid);
@@ -56,7 +57,7 @@ class Checkpoints {
   // `savers` wait for it.
   void Write(const std::vector<Saver>& savers);
   StatusOr<NamespaceBackup> CopyImage(const NamespaceInfo& info, const std::string& scratch,
-                                      Image* image) const;
+                                      const std::string& keep_as, Image* image) const;
 
   OpContext& ns_;
   Journal* const journal_;

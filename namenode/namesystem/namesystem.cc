@@ -41,6 +41,7 @@ Status Namesystem::LoadImage() {
     }
     FreeAll();
     RestoreBlocks();
+    events_.BeginAfter(tag.txid);
     if (state.decisions.safe_mode) ObeySafeMode();
     edit_log_ = std::make_unique<EditLog>(journal_, reply_executor_, tag.txid, 0, on_fatal_);
     LOG_INFO("image loaded inodes={} blocks={} txid={}", state.directory.size(),
@@ -57,6 +58,11 @@ void Namesystem::RestoreBlocks() {
       {IdsSkipped{state.skipped}, IdsGivenOut{state.last_block, state.last_generation_stamp}});
   TreeWalk walk(kRootInodeId);
   const auto restore = [&](const Inode& inode) {
+    if (inode.has_extras) {
+      for (const XAttr& attribute : directory.ExtrasOf(inode).xattrs) {
+        if (attribute.space == XAttrNamespace::kSystem) system_attributes_ = true;
+      }
+    }
     for (const BlockEntry& block : inode.blocks) {
       blocks_->Restore(
           {directory.Stored(block).ToBlock(), inode.id, inode.replication, block.state()});

@@ -13,6 +13,7 @@
 #include "common/protocol/file_status.h"
 #include "common/protocol/ids.h"
 #include "common/security/user.h"
+#include "namenode/namesystem/event_history.h"
 #include "namenode/namesystem/protected_directories.h"
 #include "namenode/namesystem/tree_walk.h"
 
@@ -20,24 +21,26 @@ namespace tusk::namenode {
 
 struct NamesystemOptions {
   std::string block_pool_id;
-  int64_t creation_time_ms = 0;           // of the namespace (VERSION): the root's first time
-  std::string fs_owner;                   // the superuser: who runs the NameNode
-  std::string supergroup = "supergroup";  // dfs.permissions.superusergroup
-  bool permissions_enabled = true;        // dfs.permissions.enabled
-  ServerDefaults defaults;                // answered by getServerDefaults
-  int32_t min_replication = 1;            // dfs.namenode.replication.min
-  int32_t max_replication = 512;          // dfs.replication.max
-  int64_t min_block_size = 1 << 20;       // dfs.namenode.fs-limits.min-block-size
-  int32_t max_blocks_per_file = 10'000;   // dfs.namenode.fs-limits.max-blocks-per-file
-  int32_t max_component_length = 255;     // dfs.namenode.fs-limits.max-component-length
-  int32_t max_directory_items = 1 << 20;  // dfs.namenode.fs-limits.max-directory-items
-  int32_t list_limit = 1000;              // dfs.ls.limit
-  bool acls_enabled = true;               // dfs.namenode.acls.enabled
-  bool xattrs_enabled = true;             // dfs.namenode.xattrs.enabled
-  int32_t max_xattrs = 32;                // dfs.namenode.fs-limits.max-xattrs-per-inode
-  int32_t max_xattr_bytes = 16384;        // dfs.namenode.fs-limits.max-xattr-size
-  int32_t max_snapshots = 65536;          // dfs.namenode.snapshot.max.limit, of one directory
-  ProtectedDirectories protected_directories;
+  int64_t creation_time_ms = 0;                // of the namespace (VERSION): the root's first time
+  std::string fs_owner;                        // the superuser: who runs the NameNode
+  std::string supergroup = "supergroup";       // dfs.permissions.superusergroup
+  bool permissions_enabled = true;             // dfs.permissions.enabled
+  ServerDefaults defaults;                     // answered by getServerDefaults
+  int32_t min_replication = 1;                 // dfs.namenode.replication.min
+  int32_t max_replication = 512;               // dfs.replication.max
+  int64_t min_block_size = 1 << 20;            // dfs.namenode.fs-limits.min-block-size
+  int32_t max_blocks_per_file = 10'000;        // dfs.namenode.fs-limits.max-blocks-per-file
+  int32_t max_component_length = 255;          // dfs.namenode.fs-limits.max-component-length
+  int32_t max_directory_items = 1 << 20;       // dfs.namenode.fs-limits.max-directory-items
+  int32_t list_limit = 1000;                   // dfs.ls.limit
+  bool acls_enabled = true;                    // dfs.namenode.acls.enabled
+  bool xattrs_enabled = true;                  // dfs.namenode.xattrs.enabled
+  int32_t max_xattrs = 32;                     // dfs.namenode.fs-limits.max-xattrs-per-inode
+  int32_t max_xattr_bytes = 16384;             // dfs.namenode.fs-limits.max-xattr-size
+  int32_t max_snapshots = 65536;               // dfs.namenode.snapshot.max.limit, of one directory
+  ProtectedDirectories protected_directories;  // It is read and replaced under the lock.
+  EventHistory::Limits event_limits;
+  int32_t max_events_per_call = 1000;  // dfs.namenode.inotify.max.events.per.rpc
   Duration access_time_precision = std::chrono::hours(1);  // ...accesstime.precision; 0: never
   Duration lease_soft_limit = std::chrono::seconds(60);
   Duration lease_hard_limit = std::chrono::minutes(20);  // dfs.namenode.lease-hard-limit-sec

@@ -22,7 +22,9 @@ OpContext::OpContext(NamesystemOptions options, Parts parts)
       blocks_(parts.blocks),
       datanodes_(parts.datanodes),
       leases_(&state.leases),
-      disk_(parts.journal, std::move(parts.disk_space), options_.reserved_bytes) {}
+      disk_(parts.journal, std::move(parts.disk_space), options_.reserved_bytes),
+      events_(options_.event_limits),
+      edit_events_(&state.directory, &events_) {}
 
 void OpContext::StopWork() {
   held.Stop();
@@ -116,8 +118,9 @@ Status OpContext::Log(proto::edits::EditOp* op, const Caller* retried) {
     LOG_ERROR("a call passed its checks, and its edit does not apply: {}", fits.message());
     return InternalError("the call does not fit the namespace: " + fits.message());
   }
-  state.chain.Add(edit_log_->Append(payload), *op, payload);
-  Apply(*op);
+  const TxId txid = edit_log_->Append(payload);
+  state.chain.Add(txid, *op, payload);
+  Apply(txid, *op);
   return Status::Ok();
 }
 
@@ -125,8 +128,30 @@ const RetryCache::Entry* OpContext::FindRetry(const Caller& caller) const {
   return state.retries.Find(RetryCache::Key(caller.client_id, caller.call_id), NowMs());
 }
 
-void OpContext::Apply(const proto::edits::EditOp& op) {
+void OpContext::WatchEvents() const {
+  ReaderLock lock(mu);
+  events_.Widen();
+}
+
+EventPage OpContext::ReadEvents(TxId from) const {
+  const TxId durable = synced_txid();
+  ReaderLock lock(mu);
+  return events_.Read(from, durable, options_.max_events_per_call);
+}
+
+void OpContext::SetProtectedDirectories(ProtectedDirectories directories) {
+  WriterLock lock(mu);
+  options_.protected_directories = std::move(directories);
+}
+
+void OpContext::Apply(TxId txid, const proto::edits::EditOp& op) {
+  edit_events_.BeforeEdit(txid, op);
   const BlockChanges changes = ApplyCheckedEdit(op, &state);
+  edit_events_.AfterEdit(txid, op);
+  if (op.has_set_xattr() &&
+      op.set_xattr().attribute().space() == static_cast<uint32_t>(XAttrNamespace::kSystem)) {
+    system_attributes_ = true;
+  }
   if (!changes.empty()) blocks_->Apply(changes);
   if (op.has_set_safe_mode()) ObeySafeMode();
   if (op.has_set_retired() && on_decisions_ != nullptr) Post(on_decisions_);

@@ -28,6 +28,7 @@
 #include "namenode/blocks/datanode_manager.h"
 #include "namenode/edits/edit_log.h"
 #include "namenode/namesystem/disk_watch.h"
+#include "namenode/namesystem/edit_events.h"
 #include "namenode/namesystem/held_calls.h"
 #include "namenode/namesystem/namespace_state.h"
 #include "namenode/namesystem/namesystem_types.h"
@@ -96,6 +97,15 @@ class OpContext {
   void ScheduleFreeing();
   // The last edit that was applied.
   TxId last_txid() const { return edit_log_->last_appended(); }
+  // The last edit that is durable.
+  TxId synced_txid() const { return edit_log_->synced(); }
+  // The next events of durable edits, as EventHistory::Read gives them.
+  EventPage ReadEvents(TxId from) const EXCLUDES(mu);
+  // Somebody follows the events, so more of them are kept from now on.
+  void WatchEvents() const EXCLUDES(mu);
+  // False when no inode has an attribute of ops/system_attributes.h.
+  bool may_have_system_attributes() const { return system_attributes_; }
+  void SetProtectedDirectories(ProtectedDirectories directories) EXCLUDES(mu);
 
   // What the operator has decided, as the log has it.
   OperatorDecisions decisions() const EXCLUDES(mu);
@@ -126,7 +136,7 @@ class OpContext {
 
   EditLog& edit_log() const { return *edit_log_; }
   // Does what a logged edit says, to names and to blocks. `op` has been checked against the state.
-  void Apply(const proto::edits::EditOp& op) REQUIRES(mu);
+  void Apply(TxId txid, const proto::edits::EditOp& op) REQUIRES(mu);
   // Makes the operator's safe mode what the log says.
   void ObeySafeMode() REQUIRES(mu);
   // Frees all that was deleted, at a start, while nobody waits. What is in the tree is then found
@@ -136,8 +146,9 @@ class OpContext {
   void Post(std::function<void()> work) { executor_->Post(guard_.Wrap(std::move(work))); }
   void StopWork();
 
+  NamesystemOptions options_;  // constant but for its protected directories
+
   // Constant after construction.
-  const NamesystemOptions options_;
   const Clock* const clock_;
   Executor* const executor_;
   BlockManager* const blocks_;
@@ -146,6 +157,9 @@ class OpContext {
 
   DiskWatch disk_;
   std::unique_ptr<EditLog> edit_log_;  // constant once the image is loaded
+  EventHistory events_ GUARDED_BY(mu);
+  EditEvents edit_events_ GUARDED_BY(mu);
+  std::atomic<bool> system_attributes_{false};
   std::function<void()> on_decisions_ GUARDED_BY(mu);
   std::atomic<bool> may_append_{false};  // changes under the lock
   std::atomic<bool> freeing_{false};     // a round is posted or running

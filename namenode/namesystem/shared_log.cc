@@ -57,7 +57,7 @@ Status SharedLog::ApplyLogged(TxId txid, std::string_view payload, proto::edits:
   RETURN_IF_ERROR(ns_.state.chain.CheckNext(*op));
   const Status fits = CheckEdit(*op, ns_.state);
   if (fits.ok()) {
-    ns_.Apply(*op);
+    ns_.Apply(txid, *op);
   } else if (fits.code() != Code::kDataLoss || ns_.state.feature_level >= kCheckedEditsLevel ||
              op->has_previous_checksum() || ++left_out_ > kMaxLeftOut) {
     return fits.WithContext(which());

@@ -1,8 +1,10 @@
 #include "namenode/rpc/administration.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <utility>
 
+#include "common/base/log.h"
 #include "common/base/path.h"
 #include "common/config/admin_keys.h"
 #include "common/config/core_keys.h"
@@ -12,6 +14,7 @@
 #include "namenode/namesystem/ops/inspection.h"
 #include "namenode/rpc/service_methods.h"
 #include "proto/hadoop/client_namenode_admin.pb.h"
+#include "proto/hadoop/client_namenode_namespace.pb.h"
 #include "proto/hadoop/reconfiguration.pb.h"
 #include "proto/hadoop/refresh.pb.h"
 
@@ -52,6 +55,77 @@ Status SaveMeta(Namesystem* ns, const Caller& caller, const std::string& log_dir
                                    " total filesystem objects\n" + replicas);
 }
 
+// The commands whose audit line tells owner, group and permission of what they have changed.
+constexpr std::string_view kAuditedWithMode[] = {"create",
+                                                 "mkdirs",
+                                                 "rename",
+                                                 "concat",
+                                                 "truncate",
+                                                 "setPermission",
+                                                 "setOwner",
+                                                 "setTimes",
+                                                 "setAcl",
+                                                 "modifyAclEntries",
+                                                 "removeAclEntries",
+                                                 "removeDefaultAcl",
+                                                 "removeAcl",
+                                                 "setXAttr",
+                                                 "removeXAttr",
+                                                 "setStoragePolicy",
+                                                 "unsetStoragePolicy",
+                                                 "setErasureCodingPolicy"};
+
+// It looks at the path right after the operation.
+std::string AuditedMode(Namesystem* ns, const AuditEvent& event) {
+  if (!event.allowed ||
+      std::ranges::find(kAuditedWithMode, event.command) == std::end(kAuditedWithMode)) {
+    return "";
+  }
+  const auto mode_at = [ns](const std::string& path) -> std::string {
+    const auto status = ops::GetFileInfo(*ns, {.user = {.name = ns->options().fs_owner}}, path)
+                            .value_or(std::nullopt);
+    if (!status.has_value()) return "";
+    return status->owner + ":" + status->group + ":" + PermissionText(status->permission);
+  };
+  const CallPaths& paths = event.paths;
+  if (event.call.method() == "rename") {
+    const auto& answer =
+        static_cast<const proto::hdfs::RenameResponseProto&>(*event.call.binding().response);
+    if (!answer.result()) return "";
+    // This kind of rename moves into a target that is a directory.
+    std::string inside =
+        mode_at(paths.target + "/" + paths.source.substr(paths.source.rfind('/') + 1));
+    if (!inside.empty()) return inside;
+  }
+  return mode_at(paths.target.empty() ? paths.source : paths.target);
+}
+
+CallTable ReconfigurationCalls(const Namesystem* ns, Reconfigurer* reconfigurer) {
+  CallTable table(protocols::kReconfiguration, "security.reconfiguration.protocol.acl");
+  table.Add<NoFields, NoFields>(
+      {"startReconfiguration", CallKind::kUnchecked, "startNamenodeReconfiguration", RpcRun::kSlow},
+      [ns, reconfigurer](const Caller& caller, const auto&, auto*) -> Status {
+        RETURN_IF_ERROR(ns->CheckSuperuser(caller, "startNamenodeReconfiguration"));
+        return reconfigurer->Start();
+      });
+  table.Add<NoFields, proto::hdfs::GetReconfigurationStatusResponseProto>(
+      {"getReconfigurationStatus", CallKind::kUnchecked, "getNamenodeReconfigurationStatus"},
+      [ns, reconfigurer](const Caller& caller, const auto&, auto* out) -> Status {
+        RETURN_IF_ERROR(ns->CheckSuperuser(caller, "getNamenodeReconfigurationStatus"));
+        reconfigurer->PutStatus(out);
+        return Status::Ok();
+      });
+  table.Add<NoFields, proto::hdfs::ListReconfigurablePropertiesResponseProto>(
+      {"listReconfigurableProperties", CallKind::kUnchecked,
+       "listNamenodeReconfigurableProperties"},
+      [ns, reconfigurer](const Caller& caller, const auto&, auto* out) -> Status {
+        RETURN_IF_ERROR(ns->CheckSuperuser(caller, "listNamenodeReconfigurableProperties"));
+        reconfigurer->PutKeys(out);
+        return Status::Ok();
+      });
+  return table;
+}
+
 }  // namespace
 
 StatusOr<std::unique_ptr<Administration>> Administration::Make(const Configuration& conf,
@@ -79,13 +153,18 @@ StatusOr<std::unique_ptr<Administration>> Administration::Make(const Configurati
   return made;
 }
 
-CallEntry::Dependencies Administration::WithHooks(CallEntry::Dependencies dependencies) {
+CallEntry::Dependencies Administration::WithHooks(Namesystem* namesystem,
+                                                  CallEntry::Dependencies dependencies) {
   dependencies.may_impersonate = [this](const User& user, const std::string& host) {
     ReaderLock lock(mu_);
     return proxy_users_.Authorize(user, host);
   };
   if (authorizes_) dependencies.may_use = std::bind_front(&Administration::MayUse, this);
-  if (audit_ != nullptr) dependencies.audit = std::bind_front(&AuditLog::Add, audit_.get());
+  if (audit_ != nullptr) {
+    dependencies.audit = [this, namesystem](const AuditEvent& event) {
+      audit_->Add(event, AuditedMode(namesystem, event));
+    };
+  }
   return dependencies;
 }
 
@@ -110,7 +189,8 @@ void Administration::AddMetaSave(Namesystem* namesystem, CallTable* table) const
       });
 }
 
-std::vector<CallTable> Administration::RefreshCalls() {
+std::vector<CallTable> Administration::RefreshCalls(const Namesystem* namesystem,
+                                                    Reconfigurer* reconfigurer) {
   CallTable policy(protocols::kRefreshPolicy, "security.refresh.policy.protocol.acl");
   AddRefreshMethod("refreshServiceAcl", [this] { return RefreshPolicy(); }, &policy);
   CallTable users(protocols::kRefreshUserMappings, "security.refresh.user.mappings.protocol.acl");
@@ -124,25 +204,30 @@ std::vector<CallTable> Administration::RefreshCalls() {
   AddRefreshMethod(
       "refreshSuperUserGroupsConfiguration", [this] { return RefreshProxyUsers(); }, &users);
   CallTable queue(protocols::kRefreshCallQueue, "security.refresh.callqueue.protocol.acl");
-  AddRefreshMethod(
-      "refreshCallQueue", [] { return Unsupported("Tusk has no call queue to configure"); },
-      &queue);
+  AddRefreshMethod("refreshCallQueue", [this] { return RefreshCallQueue(); }, &queue);
+  // Only Java plug-ins register such names, so this is also the answer of a stock NameNode.
   CallTable generic(protocols::kGenericRefresh, "security.refresh.generic.protocol.acl");
-  AddRefreshMethod(
-      "refresh", [] { return Unsupported("Tusk has nothing that is refreshed by a name"); },
-      &generic);
-  CallTable reconfiguration(protocols::kReconfiguration, "security.reconfiguration.protocol.acl");
-  AddRefreshMethod(
-      "startReconfiguration",
-      [] { return Unsupported("a NameNode takes new settings at a restart"); }, &reconfiguration);
-  AddRefreshMethod("listReconfigurableProperties", [] { return Status::Ok(); }, &reconfiguration);
-  reconfiguration.Add<NoFields, proto::hdfs::GetReconfigurationStatusResponseProto>(
-      {"getReconfigurationStatus", CallKind::kUnchecked},
-      [](const Caller&, const auto&, auto* out) {
-        out->set_starttime(0);  // There has been none.
-        return Status::Ok();
+  generic.Add<proto::common::GenericRefreshRequestProto, NoFields>(
+      {"refresh", CallKind::kUnchecked}, [](const Caller&, const auto& in, auto*) {
+        return InvalidArgumentError("Identifier '" + Shown(in.identifier()) +
+                                        "' does not exist in RefreshRegistry. Valid options are: ",
+                                    Reason::kBadParameter);
       });
-  return {policy, users, queue, generic, reconfiguration};
+  return {policy, users, queue, generic, ReconfigurationCalls(namesystem, reconfigurer)};
+}
+
+// Calls are served as they come, which is what Hadoop's default queue and scheduler do. So the refresh
+// succeeds as long as the configuration asks for no others.
+Status Administration::RefreshCallQueue() const {
+  ASSIGN_OR_RETURN(const Configuration conf, reload_());
+  for (const auto& [name, value] : conf.ForPrefix("ipc.")) {
+    if ((name.ends_with("callqueue.impl") && !value.ends_with(".LinkedBlockingQueue")) ||
+        (name.ends_with("scheduler.impl") && !value.ends_with(".DefaultRpcScheduler"))) {
+      return Unsupported(
+          fmt::format("Tusk serves calls as they come, and has no {}: remove ipc.{}", value, name));
+    }
+  }
+  return Status::Ok();
 }
 
 Status Administration::MayUse(const std::string& acl_key, const RpcCall& call) const {

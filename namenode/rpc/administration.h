@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "common/config/configuration.h"
+#include "common/rpc/reconfigurer.h"
 #include "namenode/rpc/audit_log.h"
 #include "namenode/rpc/call_entry.h"
 #include "namenode/rpc/service_policy.h"
@@ -31,14 +32,14 @@ class Administration {
                                                         GroupMapping* groups, const Clock* clock);
 
   // Sets may_impersonate, and may_use and audit where they are configured.
-  CallEntry::Dependencies WithHooks(CallEntry::Dependencies dependencies);
+  CallEntry::Dependencies WithHooks(Namesystem* namesystem, CallEntry::Dependencies dependencies);
   // For HAServiceProtocol, which does not pass the call entry.
   RpcProtocol Authorized(const std::string& acl_key, RpcProtocol protocol) const;
 
   // Adds metaSave, which writes into the folder of the logs, to ClientProtocol's table.
   void AddMetaSave(Namesystem* namesystem, CallTable* table) const;
-  // The protocols of `dfsadmin -refresh...` and -reconfig.
-  std::vector<CallTable> RefreshCalls();
+  // The protocols of `dfsadmin -refresh...` and -reconfig. What they are given outlives them.
+  std::vector<CallTable> RefreshCalls(const Namesystem* namesystem, Reconfigurer* reconfigurer);
 
  private:
   Administration() = default;
@@ -46,6 +47,7 @@ class Administration {
   Status MayUse(const std::string& acl_key, const RpcCall& call) const EXCLUDES(mu_);
   Status RefreshPolicy() EXCLUDES(mu_);
   Status RefreshProxyUsers() EXCLUDES(mu_);
+  Status RefreshCallQueue() const;
 
   // Constant after Make.
   Reload reload_;

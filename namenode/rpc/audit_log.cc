@@ -78,13 +78,13 @@ AuditLog::~AuditLog() {
   writer_.Stop();
 }
 
-void AuditLog::Add(const AuditEvent& event) {
+void AuditLog::Add(const AuditEvent& event, const std::string& mode) {
   std::string line = fmt::format(
-      "{} INFO FSNamesystem.audit: allowed={}\tugi={}\tip=/{}\tcmd={}\tsrc={}\tdst={}\tperm=null\t"
+      "{} INFO FSNamesystem.audit: allowed={}\tugi={}\tip=/{}\tcmd={}\tsrc={}\tdst={}\tperm={}\t"
       "proto={}",
       AuditTime(clock_->WallMillis()), event.allowed, AuditField(UgiText(event.call.user())),
       event.call.peer().host, event.command, AuditField(event.paths.source),
-      AuditField(event.paths.target), event.over_http ? "webhdfs" : "rpc");
+      AuditField(event.paths.target), AuditField(mode), event.over_http ? "webhdfs" : "rpc");
   if (const std::string& context = event.call.header().caller_context;
       caller_context_ && !context.empty()) {
     line += "\tcallerContext=" + AuditField(context);

@@ -32,7 +32,8 @@ class AuditLog {
   AuditLog(std::shared_ptr<spdlog::logger> file, bool caller_context, const Clock* clock);
   ~AuditLog();  // It writes what waits.
 
-  void Add(const AuditEvent& event) EXCLUDES(mu_);
+  // `mode` is "owner:group:rwxr-xr-x" of what the operation has changed, or empty.
+  void Add(const AuditEvent& event, const std::string& mode) EXCLUDES(mu_);
 
  private:
   void WriteWaiting() EXCLUDES(mu_);

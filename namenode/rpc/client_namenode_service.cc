@@ -12,6 +12,7 @@ CallTable ClientNamenodeCalls(Namesystem* namesystem, const HaRole* role) {
   AddAdminMethods(namesystem, role, &table);
   AddInspectionMethods(namesystem, &table);
   AddStorageMethods(namesystem, &table);
+  AddEventMethods(namesystem, &table);
   AddRefusedMethods(&table);
   return table;
 }

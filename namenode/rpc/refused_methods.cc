@@ -17,12 +17,6 @@ void AddRefusedMethods(CallTable* table) {
                                const Caller&, const Any&, Any*) { return Unsupported(text); });
     }
   };
-  // Hadoop's MapReduce asks for plain replication in its staging folder, which every folder has.
-  table->Add<proto::hdfs::SetErasureCodingPolicyRequestProto, Any>(
-      {"setErasureCodingPolicy", CallKind::kUnchecked}, [](const Caller&, const auto& in, Any*) {
-        if (in.ecpolicyname() == "replication") return Status::Ok();
-        return Unsupported("Tusk does not support erasure coding (setErasureCodingPolicy)");
-      });
   refuse("erasure coding",
          {"unsetErasureCodingPolicy", "addErasureCodingPolicies", "removeErasureCodingPolicy",
           "enableErasureCodingPolicy", "disableErasureCodingPolicy", "getErasureCodingCodecs",
@@ -36,7 +30,6 @@ void AddRefusedMethods(CallTable* table) {
   refuse("storage tiers", {"satisfyStoragePolicy"});
   refuse("delegation tokens", {"renewDelegationToken", "cancelDelegationToken"});
   refuse("balancing", {"setBalancerBandwidth"});
-  refuse("inotify, the stream of edits", {"getCurrentEditLogTxid", "getEditsFromTxid"});
 }
 
 }  // namespace tusk::namenode

@@ -1,9 +1,12 @@
 // Where and how things are stored: the image, the edit log, upgrades and storage policies.
 #include <algorithm>
+#include <atomic>
+#include <memory>
 
 #include "common/base/text.h"
 #include "common/rpc/convert_hdfs.h"
 #include "namenode/namesystem/arguments.h"
+#include "namenode/namesystem/ops/system_attributes.h"
 #include "namenode/namesystem/storage_policies.h"
 #include "namenode/rpc/service_methods.h"
 #include "proto/hadoop/client_namenode_admin.pb.h"
@@ -56,13 +59,18 @@ void AddImageAndLog(Namesystem* ns, CallTable* table) {
           call.Finish(image.status());
         });
       });
+  // As in Hadoop with one name directory, the setting never comes into play: a NameNode whose only
+  // directory fails ends.
   table->Add<RestoreFailedStorageRequestProto, RestoreFailedStorageResponseProto>(
       {"restoreFailedStorage", CallKind::kUnchecked, "restoreFailedStorage"},
-      [ns](const Caller& caller, const auto& in, auto* out) -> Status {
-        RETURN_IF_ERROR(ns->CheckSuperuser(caller, "restoreFailedStorage"));
-        out->set_result(false);
-        if (in.arg() != "true") return Status::Ok();
-        return Unsupported("Tusk has one name directory, so there is no failed one to restore");
+      [ns, restores = std::make_shared<std::atomic<bool>>(false)](
+          const Caller& caller, const auto& in, auto* out) -> Status {
+        const std::string verb = in.arg() == "true" ? "enable" : "disable";
+        RETURN_IF_ERROR(ns->CheckSuperuser(
+            caller, (in.arg() == "check" ? "check" : verb) + "RestoreFailedStorage"));
+        if (in.arg() != "check") *restores = in.arg() == "true";
+        out->set_result(*restores);
+        return Status::Ok();
       });
 }
 
@@ -79,16 +87,6 @@ void AddUpgrades(Namesystem* ns, CallTable* table) {
       [ns](const Caller& caller, const auto&, auto*) {
         return ns->CheckSuperuser(caller, "finalizeUpgrade");
       });
-  table->Add<RollingUpgradeRequestProto, RollingUpgradeResponseProto>(
-      {"rollingUpgrade", CallKind::kRead}, [ns](const Caller& caller, const auto& in, auto*) {
-        if (in.action() == START) {
-          return Unsupported(
-              "Tusk keeps no image for a rollback: take a backup with `hdfs dfsadmin -fetchImage`, "
-              "then upgrade one node at a time");
-        }
-        return ns->CheckSuperuser(
-            caller, in.action() == QUERY ? "queryRollingUpgrade" : "finalizeRollingUpgrade");
-      });
 }
 
 Status CheckPolicyAccess(Namesystem* ns, const Caller& caller, const std::string& path,
@@ -98,7 +96,7 @@ Status CheckPolicyAccess(Namesystem* ns, const Caller& caller, const std::string
   return NotFoundError("File/Directory does not exist: " + path, Reason::kFileNotFound);
 }
 
-// Everything is stored by the default policy, HOT. Asking for that one, or for none, changes nothing.
+// Everything is stored by the default policy, HOT. So no other one can be set.
 void AddStoragePolicies(Namesystem* ns, CallTable* table) {
   const std::vector<StoragePolicy>* const all = &BuiltInStoragePolicies();
   const StoragePolicy* const hot = &*std::ranges::find(*all, "HOT", &StoragePolicy::name);
@@ -121,12 +119,21 @@ void AddStoragePolicies(Namesystem* ns, CallTable* table) {
         if (&*policy != hot) {
           return Unsupported("Tusk does not support storage tiers: the only policy is HOT");
         }
-        return CheckPolicyAccess(ns, caller, in.src(), FsAction::kWrite);
+        return ops::SetStoragePolicy(*ns, caller, in.src(), hot->id);
       });
   table->Add<UnsetStoragePolicyRequestProto, UnsetStoragePolicyResponseProto>(
       {"unsetStoragePolicy", CallKind::kIdempotent, "unsetStoragePolicy"},
       [ns](const Caller& caller, const auto& in, auto*) {
-        return CheckPolicyAccess(ns, caller, in.src(), FsAction::kWrite);
+        return ops::SetStoragePolicy(*ns, caller, in.src(), 0);
+      });
+  // Hadoop's MapReduce asks for plain replication in its staging folder, which every folder has.
+  table->Add<SetErasureCodingPolicyRequestProto, SetErasureCodingPolicyResponseProto>(
+      {"setErasureCodingPolicy", CallKind::kIdempotent, "setErasureCodingPolicy"},
+      [ns](const Caller& caller, const auto& in, auto*) {
+        if (in.ecpolicyname() != "replication") {
+          return Unsupported("Tusk does not support erasure coding (setErasureCodingPolicy)");
+        }
+        return ops::CheckMaySetCodingPolicy(*ns, caller, in.src());
       });
 }
 

@@ -28,7 +28,9 @@
 #include "namenode/rpc/client_namenode_service.h"
 #include "namenode/rpc/ha_service.h"
 #include "namenode/rpc/other_namenodes.h"
+#include "namenode/rpc/rolling_upgrade.h"
 #include "namenode/server/execute_again.h"
+#include "namenode/server/live_settings.h"
 #include "namenode/server/open_journal.h"
 #include "namenode/server/trash_emptier.h"
 #include "namenode/web/namenode_beans.h"
@@ -370,11 +372,12 @@ class NamenodeServer::Parts final : public LogGate {
     ASSIGN_OR_RETURN(administration_,
                      Administration::Make(options_.configuration, options_.proxy_users, reload_,
                                           &groups_, clock_));
-    calls_ = std::make_unique<CallEntry>(administration_->WithHooks({.role = role_.get(),
-                                                                     .gate = gate_.get(),
-                                                                     .groups = &groups_,
-                                                                     .clock = clock_,
-                                                                     .executor = &slow_}));
+    calls_ = std::make_unique<CallEntry>(
+        administration_->WithHooks(namesystem_.get(), {.role = role_.get(),
+                                                       .gate = gate_.get(),
+                                                       .groups = &groups_,
+                                                       .clock = clock_,
+                                                       .executor = &slow_}));
     calls_->Configure(&options);
     rpc_ = std::make_unique<RpcServer>(std::move(options), &groups_, &slow_);
     CallTable client_calls = ClientNamenodeCalls(namesystem_.get(), role_in_pair());
@@ -383,8 +386,13 @@ class NamenodeServer::Parts final : public LogGate {
         [this](std::function<void(Status)> done) { link_->RefreshHosts(std::move(done)); },
         &client_calls);
     administration_->AddMetaSave(namesystem_.get(), &client_calls);
+    AddRollingUpgrade(namesystem_.get(), storage_->info(), options_.name_dir, &client_calls);
     rpc_->Add(calls_->Guard(client_calls));
-    for (const CallTable& table : administration_->RefreshCalls()) rpc_->Add(calls_->Guard(table));
+    reconfigurer_ = MakeReconfigurer(options_.configuration, reload_, namesystem_.get());
+    for (const CallTable& table :
+         administration_->RefreshCalls(namesystem_.get(), reconfigurer_.get())) {
+      rpc_->Add(calls_->Guard(table));
+    }
     rpc_->Add(calls_->Guard(UserMappingsCalls(&groups_)));
     rpc_->Add(administration_->Authorized("security.ha.service.protocol.acl",
                                           HaServiceProtocol(role_in_pair(), namesystem_.get())));
@@ -439,6 +447,7 @@ class NamenodeServer::Parts final : public LogGate {
   const bool took_image_;
   const Administration::Reload reload_;
   std::unique_ptr<Administration> administration_;  // It outlives the threads that answer calls.
+  std::unique_ptr<Reconfigurer> reconfigurer_;      // So does this.
   const Clock* const clock_ = Clock::Real();
   Origin origin_ = Origin::kSame;  // of the name directory, until the first turn
   Status first_step_;              // how a single NameNode has fared at becoming active

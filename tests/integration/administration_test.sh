@@ -46,6 +46,7 @@ for_alice dfs -ls /
 hdfs dfs -mkdir /kept $'/two\nlines'
 expect_failure for_alice dfs -mv /kept /taken
 eventually 10 grep -P '^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3} INFO FSNamesystem.audit: allowed=false\tugi=alice \(auth:PROXY\) via oozie \(auth:SIMPLE\)\tip=/127[\d.]+\tcmd=rename\tsrc=/kept\tdst=/taken\tperm=null\tproto=rpc$' "$audit"
+grep -qP "cmd=mkdirs\tsrc=/kept\tdst=null\tperm=$(id -un):supergroup:rwxr-xr-x\t" "$audit" || fail "no owner and mode in the audit log"
 grep -qF $'cmd=mkdirs\tsrc=/two\\nlines\t' "$audit" || fail "a name has begun a line of the audit log"
 
 # ---- A file loses its second block of three.

@@ -39,6 +39,8 @@ int RunPrintTopology(const AdminCall& call);
 int RunSetBalancerBandwidth(const AdminCall& call);
 int RunMetaSave(const AdminCall& call);
 int RunListOpenFiles(const AdminCall& call);
+// events_command.cc
+int RunEvents(const AdminCall& call);
 // daemon_commands.cc: those that name one daemon by its address
 int RunRefreshByName(const AdminCall& call);
 int RunReconfig(const AdminCall& call);

@@ -235,16 +235,17 @@ constexpr AdminCommand kAdminCommands[] = {
      &RunTriggerBlockReport, 1, 4},
     {"listOpenFiles", "[-blockingDecommission] [-path <path>]", &RunListOpenFiles, 0, 3},
     {"giveUp", "<datanode_host[:port] | path>...", &RunGiveUp, 1, kMany},
+    {"events", "[-after <txid>] [-follow]", &RunEvents, 0, 3},
     {"help", "[cmd]", &RunAdminHelp, 0, kMany},
 };
 
-// As a complaint on standard error it is Hadoop's text, without Tusk's own command.
+// As a complaint on standard error it is Hadoop's text, without Tusk's own commands.
 void PrintAllUsage(std::FILE* out) {
   std::fprintf(out,
                "Usage: hdfs dfsadmin\n"
                "Note: Administrative commands can only be run as the HDFS superuser.\n");
   for (const AdminCommand& command : kAdminCommands) {
-    if (out == stderr && command.run == &RunGiveUp) continue;
+    if (out == stderr && (command.run == &RunGiveUp || command.run == &RunEvents)) continue;
     std::fprintf(out, "\t[-%s%s%s]\n", std::string(command.name).c_str(),
                  command.usage.empty() ? "" : " ", std::string(command.usage).c_str());
   }

@@ -88,6 +88,7 @@ StatusOr<AppendResult> Append(OpContext& ns, const Caller& caller, const std::st
   reopen->set_client_name(client_name);
   reopen->set_client_host(caller.host);
   const bool new_block = (flags & kCreateFlagNewBlock) != 0;
+  if (new_block) reopen->set_new_block(true);
   const BlockEntry* last = file->blocks.empty() ? nullptr : &file->blocks.back();
   if (last != nullptr && !new_block && last->length() < file->block_size &&
       !ns.state.directory.IsShortened(*last)) {

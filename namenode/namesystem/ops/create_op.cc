@@ -108,6 +108,7 @@ StatusOr<FileStatus> Create(OpContext& ns, const Caller& caller, const CreateArg
     create->set_block_size(args.block_size);
     create->set_client_name(args.client_name);
     create->set_client_host(caller.host);
+    if (overwrite) create->set_may_overwrite(true);
     RETURN_IF_ERROR(ns.Log(&op, &caller));
     status = ns.state.directory.StatusOf(*ns.state.directory.Find(id), "");
     if (existing == nullptr) return status;

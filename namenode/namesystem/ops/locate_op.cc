@@ -47,6 +47,7 @@ StatusOr<LocatedBlocks> GetBlockLocations(OpContext& ns, const Caller& caller,
       return NotFoundError("Path is not a file: " + path, Reason::kFileNotFound);
     }
     RETURN_IF_ERROR(checker.CheckPath(resolved, FsAction::kRead));
+    RETURN_IF_ERROR(CheckNotKeptFromSuperuser(ns, caller, file));
     blocks = BlocksOf(ns, file, resolved);
     id = file.id;
     atime_ms = resolved.in_snapshots ? INT64_MAX : file.atime_ms;

@@ -35,6 +35,10 @@ Status CheckReplication(const OpContext& ns, const std::string& path, int32_t re
 // back what is not his (delete, to trash).
 Status CheckSubtree(OpContext& ns, const Caller& caller, const std::string& path) EXCLUDES(ns.mu);
 
+// kAccessControl for the superuser, if the file has security.hdfs.unreadable.by.superuser.
+Status CheckNotKeptFromSuperuser(const OpContext& ns, const Caller& caller, const Inode& file)
+    REQUIRES_SHARED(ns.mu);
+
 // These fail with kFileNotFound; for a file, the last one with kPathIsNotDirectory.
 Status CheckExists(const ResolvedPath& path);
 Status CheckIsFile(const ResolvedPath& path);

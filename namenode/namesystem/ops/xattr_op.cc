@@ -23,14 +23,25 @@ Status CheckXAttrsAreOn(const OpContext& ns) {
       "dfs.namenode.xattrs.enabled to false.");
 }
 
+// Nobody can take it off a file again, and the superuser cannot open a file that has it.
+bool IsUnreadableMark(const XAttr& attribute) {
+  return attribute.space == XAttrNamespace::kSecurity &&
+         attribute.name == "hdfs.unreadable.by.superuser";
+}
+
 bool MaySee(const XAttr& attribute, const PermissionChecker& checker, const ResolvedPath& path) {
-  return attribute.space == XAttrNamespace::kUser ||
+  return attribute.space == XAttrNamespace::kUser || IsUnreadableMark(attribute) ||
          (attribute.space == XAttrNamespace::kTrusted && checker.is_superuser()) ||
          (attribute.space == XAttrNamespace::kRaw && path.raw && checker.may_do_anything());
 }
 
 Status CheckMaySee(const XAttr& attribute, const PermissionChecker& checker,
                    const ResolvedPath& path) {
+  if (IsUnreadableMark(attribute) && attribute.value.has_value()) {
+    return PermissionDeniedError("Attempt to set a value for '" + PrefixedName(attribute) +
+                                     "'. Values are not allowed for this xattr.",
+                                 Reason::kAccessControl);
+  }
   if (MaySee(attribute, checker, path)) return Status::Ok();
   return PermissionDeniedError(
       "User doesn't have permission for xattr: " + Shown(PrefixedName(attribute)),
@@ -108,12 +119,15 @@ Status SetXAttr(OpContext& ns, const Caller& caller, const std::string& path,
   if (ns.FindRetry(caller) != nullptr) return Status::Ok();
   RETURN_IF_ERROR(ns.CheckNotInSafeMode("Cannot set XAttr on " + path));
   ASSIGN_OR_RETURN(const Inode* const inode, InodeToChange(ns, caller, path, attribute));
+  if (IsUnreadableMark(attribute) && inode->directory) {
+    return FailedPreconditionError("Can only set '" + PrefixedName(attribute) + "' on a file.");
+  }
   bool exists = false;
   int32_t count = 1;
   size_t bytes = BytesOf(attribute);
   for (const XAttr& other : ns.state.directory.ExtrasOf(*inode).xattrs) {
     exists = exists || other.HasNameOf(attribute);
-    if (other.HasNameOf(attribute)) continue;
+    if (other.HasNameOf(attribute) || other.space == XAttrNamespace::kSystem) continue;
     ++count;
     bytes += BytesOf(other);
   }
@@ -143,7 +157,21 @@ Status RemoveXAttr(OpContext& ns, const Caller& caller, const std::string& path,
                            [&](const XAttr& other) { return other.HasNameOf(name); })) {
     return FailedPreconditionError("No matching attributes found for remove operation");
   }
+  if (IsUnreadableMark(name)) {
+    return PermissionDeniedError("The xattr '" + PrefixedName(name) + "' can not be deleted.",
+                                 Reason::kAccessControl);
+  }
   return LogXAttr(ns, caller, *inode, {name.space, name.name}, /*remove=*/true);
+}
+
+Status CheckNotKeptFromSuperuser(const OpContext& ns, const Caller& caller, const Inode& file) {
+  if (!file.has_extras || !ns.options().permissions_enabled || !ns.Checker(caller).is_superuser() ||
+      std::ranges::none_of(ns.state.directory.ExtrasOf(file).xattrs, IsUnreadableMark)) {
+    return Status::Ok();
+  }
+  return PermissionDeniedError("Access is denied for " + caller.user.name +
+                                   " since the superuser is not allowed to perform this operation.",
+                               Reason::kAccessControl);
 }
 
 Status Check(const edits::SetXAttr& op, const NamespaceState& state) {

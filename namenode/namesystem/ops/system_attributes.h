@@ -1,0 +1,33 @@
+// What the NameNode records for itself in extended attributes of the namespace "system", which no
+// client sees or sets: storage policies, and a rolling upgrade. Their edit is SetXAttr, so earlier
+// releases keep them without knowing them.
+//
+// Threads: thread-safe. Each function takes the context's lock itself.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "namenode/namesystem/op_context.h"
+
+namespace tusk::namenode::ops {
+
+// The id 0 takes the policy away.
+Status SetStoragePolicy(OpContext& ns, const Caller& caller, const std::string& path, int32_t id)
+    EXCLUDES(ns.mu);
+// Enters the policy, their own or an inherited one, into the status of `path` or those of its
+// entries. It does not take the lock in a namespace that has never had a policy.
+void FillStoragePolicies(const OpContext& ns, const std::string& path,
+                         std::span<FileStatus> statuses) EXCLUDES(ns.mu);
+// Whether the caller may give the directory an erasure coding policy.
+Status CheckMaySetCodingPolicy(const OpContext& ns, const Caller& caller, const std::string& path)
+    EXCLUDES(ns.mu);
+
+// When the rolling upgrade began; empty if none is in progress.
+std::optional<int64_t> RollingUpgradeStart(const OpContext& ns) EXCLUDES(ns.mu);
+// Logs its start, or with an empty time its end. It does so in safe mode too.
+Status SetRollingUpgradeStart(OpContext& ns, std::optional<int64_t> time_ms) EXCLUDES(ns.mu);
+
+}  // namespace tusk::namenode::ops

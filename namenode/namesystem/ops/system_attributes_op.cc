@@ -1,0 +1,99 @@
+// Storage policies and the mark of a rolling upgrade, both kept as hidden extended attributes.
+#include "common/base/text.h"
+#include "namenode/namesystem/attribute_records.h"
+#include "namenode/namesystem/ops/shared.h"
+#include "namenode/namesystem/ops/system_attributes.h"
+
+namespace tusk::namenode::ops {
+namespace {
+
+// The value of each is a decimal number.
+constexpr const char* kStoragePolicyAttribute = "storage.policy";
+constexpr const char* kRollingUpgradeAttribute = "rolling.upgrade";
+
+std::optional<int64_t> SystemNumber(const Directory& directory, const Inode& inode,
+                                    std::string_view name) {
+  for (const XAttr& attribute : directory.ExtrasOf(inode).xattrs) {
+    int64_t number = 0;
+    if (attribute.space == XAttrNamespace::kSystem && attribute.name == name &&
+        ParseInto(attribute.value.value_or(""), &number)) {
+      return number;
+    }
+  }
+  return std::nullopt;
+}
+
+Status LogSystemNumber(OpContext& ns, const Inode& inode, const char* name,
+                       std::optional<int64_t> number) REQUIRES(ns.mu) {
+  if (SystemNumber(ns.state.directory, inode, name) == number) return Status::Ok();
+  XAttr attribute{XAttrNamespace::kSystem, name};
+  if (number.has_value()) attribute.value = std::to_string(*number);
+  proto::edits::EditOp op;
+  op.mutable_set_xattr()->set_inode_id(inode.id.value());
+  ToXAttrRecord(attribute, op.mutable_set_xattr()->mutable_attribute());
+  if (!number.has_value()) op.mutable_set_xattr()->set_remove(true);
+  return ns.Log(&op);
+}
+
+}  // namespace
+
+Status SetStoragePolicy(OpContext& ns, const Caller& caller, const std::string& path, int32_t id) {
+  WriterLock lock(ns.mu);
+  RETURN_IF_ERROR(ns.CheckNotInSafeMode(std::string(id == 0 ? "Cannot unset" : "Cannot set") +
+                                        " storage policy for " + path));
+  ASSIGN_OR_RETURN(const ResolvedPath resolved, ns.Resolve(path));
+  RETURN_IF_ERROR(ns.Checker(caller).CheckPath(resolved, FsAction::kWrite));
+  if (!resolved.exists()) {
+    return NotFoundError("File/Directory does not exist: " + path, Reason::kFileNotFound);
+  }
+  return LogSystemNumber(ns, *resolved.last(), kStoragePolicyAttribute,
+                         id == 0 ? std::nullopt : std::optional<int64_t>(id));
+}
+
+void FillStoragePolicies(const OpContext& ns, const std::string& path,
+                         std::span<FileStatus> statuses) {
+  if (!ns.may_have_system_attributes()) return;
+  ReaderLock lock(ns.mu);
+  const StatusOr<ResolvedPath> resolved = ns.ResolveToRead(path);
+  if (!resolved.ok() || !resolved->exists()) return;
+  const Directory& directory = ns.state.directory;
+  const auto policy_of = [&directory](const Inode* inode, int32_t inherited) {
+    if (inode == nullptr) return inherited;
+    return static_cast<int32_t>(
+        SystemNumber(directory, *inode, kStoragePolicyAttribute).value_or(inherited));
+  };
+  int32_t policy = 0;
+  for (const Inode* const inode : resolved->inodes) policy = policy_of(inode, policy);
+  const Inode& last = *resolved->last();
+  for (FileStatus& status : statuses) {
+    const Inode* entry = nullptr;
+    if (!status.name.empty() && last.directory && !resolved->is_snapshot_list()) {
+      entry = resolved->snapshot != nullptr
+                  ? directory.ChildIn(*resolved->snapshot, last.id, status.name)
+                  : directory.Child(last, status.name);
+    }
+    status.storage_policy = policy_of(entry, policy);
+  }
+}
+
+Status CheckMaySetCodingPolicy(const OpContext& ns, const Caller& caller, const std::string& path) {
+  ReaderLock lock(ns.mu);
+  RETURN_IF_ERROR(ns.CheckNotInSafeMode("Cannot set erasure coding policy on " + path));
+  ASSIGN_OR_RETURN(const ResolvedPath resolved, ns.Resolve(path));
+  RETURN_IF_ERROR(ns.Checker(caller).CheckPath(resolved, FsAction::kWrite));
+  if (!resolved.exists()) return NotFoundError("Path not found: " + path, Reason::kFileNotFound);
+  if (resolved.last()->directory) return Status::Ok();
+  return FailedPreconditionError("Attempt to set an erasure coding policy for a file " + path);
+}
+
+std::optional<int64_t> RollingUpgradeStart(const OpContext& ns) {
+  ReaderLock lock(ns.mu);
+  return SystemNumber(ns.state.directory, *ns.state.directory.root(), kRollingUpgradeAttribute);
+}
+
+Status SetRollingUpgradeStart(OpContext& ns, std::optional<int64_t> time_ms) {
+  WriterLock lock(ns.mu);
+  return LogSystemNumber(ns, *ns.state.directory.root(), kRollingUpgradeAttribute, time_ms);
+}
+
+}  // namespace tusk::namenode::ops

@@ -1,0 +1,69 @@
+#include "namenode/namesystem/ops/system_attributes.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "namenode/namesystem/testing/namesystem_fixture.h"
+
+namespace tusk::namenode {
+namespace {
+
+class SystemAttributesTest : public NamesystemTest {
+ protected:
+  void SetUp() override {
+    Start();
+    ns_->log().RaiseFeatureLevel(kFeatureLevel);
+    AddDatanode("dn");
+    WriteFile("/d/f", "dn");
+  }
+
+  void RestartFromImage() {
+    ns_->checkpoints().SaveNamespace([](const StatusOr<Image*>& image) { EXPECT_OK(image); });
+    Settle();
+    Restart();
+  }
+  int32_t PolicyOf(const std::string& path, const std::string& entry = "") {
+    FileStatus status{.name = entry};
+    ops::FillStoragePolicies(*ns_, path, {&status, 1});
+    return status.storage_policy;
+  }
+};
+
+TEST_F(SystemAttributesTest, AStoragePolicyIsInheritedHiddenAndKept) {
+  EXPECT_EQ(ops::SetStoragePolicy(*ns_, As("bob"), "/d", 7).reason(), Reason::kAccessControl);
+  ASSERT_OK(ops::SetStoragePolicy(*ns_, Super(), "/d", 7));
+  RestartFromImage();
+  EXPECT_EQ(PolicyOf("/"), 0);
+  EXPECT_EQ(PolicyOf("/", "d"), 7);
+  EXPECT_EQ(PolicyOf("/d/f"), 7);
+  EXPECT_TRUE(ops::GetXAttrs(*ns_, Super(), "/d", {}).value().empty());
+  ASSERT_OK(ops::SetStoragePolicy(*ns_, Super(), "/d", 0));
+  EXPECT_EQ(PolicyOf("/d/f"), 0);
+}
+
+TEST_F(SystemAttributesTest, ARollingUpgradeLastsOverARestart) {
+  ASSERT_OK(ops::SetRollingUpgradeStart(*ns_, 1234));
+  RestartFromImage();
+  EXPECT_EQ(ops::RollingUpgradeStart(*ns_), 1234);
+  ASSERT_OK(ops::SetRollingUpgradeStart(*ns_, std::nullopt));
+  EXPECT_EQ(ops::RollingUpgradeStart(*ns_), std::nullopt);
+}
+
+TEST_F(SystemAttributesTest, ACodingPolicyNeedsADirectoryThatTheCallerMayWrite) {
+  EXPECT_OK(ops::CheckMaySetCodingPolicy(*ns_, Super(), "/d"));
+  EXPECT_EQ(ops::CheckMaySetCodingPolicy(*ns_, As("bob"), "/d").reason(), Reason::kAccessControl);
+  EXPECT_EQ(ops::CheckMaySetCodingPolicy(*ns_, Super(), "/x").reason(), Reason::kFileNotFound);
+  EXPECT_EQ(ops::CheckMaySetCodingPolicy(*ns_, Super(), "/d/f").code(), Code::kFailedPrecondition);
+}
+
+TEST_F(SystemAttributesTest, AFileCanBeKeptFromTheSuperuserForGood) {
+  const XAttr mark{XAttrNamespace::kSecurity, "hdfs.unreadable.by.superuser"};
+  ASSERT_OK(ops::SetXAttr(*ns_, Super(), "/d/f", mark, kXAttrCreate));
+  EXPECT_EQ(ops::RemoveXAttr(*ns_, Super(), "/d/f", mark).reason(), Reason::kAccessControl);
+  EXPECT_EQ(ops::GetBlockLocations(*ns_, Super(), "/d/f", 0, 1).status().reason(),
+            Reason::kAccessControl);
+  EXPECT_OK(ops::GetBlockLocations(*ns_, As("bob"), "/d/f", 0, 1));
+}
+
+}  // namespace
+}  // namespace tusk::namenode
