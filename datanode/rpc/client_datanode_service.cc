@@ -1,5 +1,6 @@
 #include "datanode/rpc/client_datanode_service.h"
 
+#include "common/base/log.h"
 #include "proto/hadoop/client_datanode.pb.h"
 #include "proto/hadoop/reconfiguration.pb.h"
 
@@ -11,11 +12,11 @@ constexpr char kProtocolName[] = "org.apache.hadoop.hdfs.protocol.ClientDatanode
 
 ClientDatanodeService::ClientDatanodeService(ReplicaStore* store, const Clock* clock,
                                              ClientDatanodeOptions options,
-                                             std::function<void()> full_report)
+                                             DatanodeControls controls)
     : store_(store),
       clock_(clock),
       options_(std::move(options)),
-      full_report_(std::move(full_report)),
+      controls_(std::move(controls)),
       started_(clock->Now()) {}
 
 RpcProtocol ClientDatanodeService::Protocol() {
@@ -62,7 +63,7 @@ RpcProtocol ClientDatanodeService::Protocol() {
   protocol.Register<pb::TriggerBlockReportRequestProto, pb::TriggerBlockReportResponseProto>(
       "triggerBlockReport", [this](RpcCall&, const auto& in, auto*) {
         // Increments travel at once anyway.
-        if (!in.incremental()) full_report_();
+        if (!in.incremental()) controls_.full_report();
         return Status::Ok();
       });
   protocol.Register<pb::GetBalancerBandwidthRequestProto, pb::GetBalancerBandwidthResponseProto>(
@@ -70,27 +71,76 @@ RpcProtocol ClientDatanodeService::Protocol() {
         out->set_bandwidth(static_cast<uint64_t>(options_.balancer_bandwidth));
         return Status::Ok();
       });
-  // Messages without fields are all alike on the wire, and take any request.
-  using Any = pb::EvictWritersRequestProto;
-  const auto answer = [&protocol](const char* method, const Status& status) {
-    protocol.Register<Any, Any>(method, [status](RpcCall&, const Any&, Any*) { return status; });
-  };
-  const auto refuse = [&answer](const char* method, const std::string& why) {
-    answer(method, UnimplementedError("Tusk does not support " + std::string(method) + ": " + why,
-                                      Reason::kUnsupportedOperation));
-  };
-  refuse("shutdownDatanode", "a DataNode stops on SIGTERM");
-  refuse("evictWriters", "`hdfs debug recoverLease` ends the writing of a file");
-  refuse("refreshNamenodes", "a DataNode serves one nameservice");
-  refuse("deleteBlockPool", "a DataNode serves one nameservice");
-  refuse("startReconfiguration", "a DataNode takes new settings at a restart");
-  answer("listReconfigurableProperties", Status::Ok());
-  protocol.Register<Any, pb::GetReconfigurationStatusResponseProto>(
-      "getReconfigurationStatus", [](RpcCall&, const Any&, auto* out) {
-        out->set_starttime(0);  // There has been none.
+  AddAdministration(&protocol);
+  protocol.WrapHandlers([this](const RpcProtocol::Method& method) -> RpcProtocol::Handler {
+    if (OpenMethods().contains(method.name)) return method.handler;
+    return [this, run = method.handler](const std::shared_ptr<RpcCall>& call) {
+      Status allowed = CheckSuperuser(call->user());
+      if (allowed.ok()) return run(call);
+      call->Finish(std::move(allowed));
+    };
+  });
+  return protocol;
+}
+
+std::set<std::string, std::less<>> ClientDatanodeService::OpenMethods() {
+  return {"getReplicaVisibleLength", "getDatanodeInfo", "getBalancerBandwidth"};
+}
+
+Status ClientDatanodeService::CheckSuperuser(const User& user) const {
+  const Superusers& allowed = options_.superusers;
+  if (allowed.everybody || (!user.name.empty() && user.name == allowed.user) ||
+      user.IsIn(allowed.group)) {
+    return Status::Ok();
+  }
+  return PermissionDeniedError("Permission denied.", Reason::kAccessControl);
+}
+
+void ClientDatanodeService::AddAdministration(RpcProtocol* protocol) {
+  // Messages without fields are all alike on the wire.
+  using None = pb::EvictWritersRequestProto;
+  protocol->Register<pb::ShutdownDatanodeRequestProto, None>(
+      "shutdownDatanode", [this](RpcCall& call, const auto& in, None*) {
+        if (shutting_down_.exchange(true)) {
+          return FailedPreconditionError("Shutdown already in progress.");
+        }
+        LOG_INFO("shutdown requested by={} upgrade={}", call.user().name, in.forupgrade());
+        controls_.shut_down();
         return Status::Ok();
       });
-  return protocol;
+  protocol->Register<None, None>("evictWriters", [this](RpcCall& call, const None&, None*) {
+    const size_t evicted = controls_.evict_writers();
+    LOG_INFO("writers evicted by={} writers={}", call.user().name, evicted);
+    return Status::Ok();
+  });
+  protocol->Register<None, None>(
+      "refreshNamenodes",
+      [this](RpcCall&, const None&, None*) { return controls_.refresh_namenodes(); },
+      RpcRun::kSlow);
+  // A DataNode holds one block pool, and serves it as long as it runs. Of any other there is nothing
+  // to delete, which is no error in Hadoop either.
+  protocol->Register<pb::DeleteBlockPoolRequestProto, None>(
+      "deleteBlockPool", [this](RpcCall&, const auto& in, None*) {
+        if (in.blockpool() != store_->identity().block_pool_id) return Status::Ok();
+        return FailedPreconditionError(
+            "The block pool is still running. First do a refreshNamenodes to shutdown the block "
+            "pool service");
+      });
+  Reconfigurer* const reconfigurer = controls_.reconfigurer;
+  protocol->Register<None, None>(
+      "startReconfiguration",
+      [reconfigurer](RpcCall&, const None&, None*) { return reconfigurer->Start(); },
+      RpcRun::kSlow);
+  protocol->Register<None, pb::GetReconfigurationStatusResponseProto>(
+      "getReconfigurationStatus", [reconfigurer](RpcCall&, const None&, auto* out) {
+        reconfigurer->PutStatus(out);
+        return Status::Ok();
+      });
+  protocol->Register<None, pb::ListReconfigurablePropertiesResponseProto>(
+      "listReconfigurableProperties", [reconfigurer](RpcCall&, const None&, auto* out) {
+        reconfigurer->PutKeys(out);
+        return Status::Ok();
+      });
 }
 
 }  // namespace tusk::datanode

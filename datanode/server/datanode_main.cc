@@ -49,9 +49,11 @@ Status Run(const Configuration& conf, const std::vector<std::string>& words) {
   RETURN_IF_ERROR(ProcessDisk::Follow(disk, WorkerSocket(conf, host)));
   const GrpcLife grpc;
   FatalReason fatal;
-  ASSIGN_OR_RETURN(
-      const std::unique_ptr<DatanodeServer> server,
-      DatanodeServer::Start(options, [&fatal](const std::string& why) { fatal.Set(why); }));
+  ASSIGN_OR_RETURN(const std::unique_ptr<DatanodeServer> server,
+                   DatanodeServer::Start(
+                       options, {.on_fatal = [&fatal](const std::string& why) { fatal.Set(why); },
+                                 .on_shutdown = [] { ::kill(::getpid(), SIGTERM); },
+                                 .reload = &ReloadConfiguration}));
   const int signal = WaitForStopSignal();
   const std::string why = fatal.Get();
   if (why.empty()) LOG_INFO("stopping signal={}", signal);

@@ -9,6 +9,7 @@
 #include "common/datatransfer/time_out.h"
 #include "common/io/directory_mode.h"
 #include "common/net/own_host.h"
+#include "common/security/user.h"
 
 namespace tusk::datanode {
 namespace {
@@ -144,7 +145,22 @@ Status ReadWebHdfs(const Configuration& conf, DatanodeOptions* out) {
   return Status::Ok();
 }
 
+Status ReadSuperusers(const Configuration& conf, DatanodeOptions* out) {
+  ASSIGN_OR_RETURN(const bool checked, conf.Get(keys::kPermissionsEnabled));
+  out->superusers.everybody = !checked;
+  // Without a login for our user id and without HADOOP_USER_NAME, only the group is left.
+  const StatusOr<std::string> login = ProcessUserName();
+  out->superusers.user = login.ok() ? *login : CurrentUserName().value_or("");
+  ASSIGN_OR_RETURN(out->superusers.group, conf.Get(keys::kSuperuserGroup));
+  ASSIGN_OR_RETURN(out->groups, GroupMappingOptions::FromConfiguration(conf));
+  return Status::Ok();
+}
+
 }  // namespace
+
+StatusOr<std::vector<HostPort>> ReadNamenodeAddresses(const Configuration& conf) {
+  return NamenodeLinkAddresses(conf);
+}
 
 std::string DomainSocketPath(std::string pattern, const std::string& host, int port) {
   const auto replace = [&](std::string_view what, const std::string& with) {
@@ -162,6 +178,8 @@ StatusOr<DatanodeOptions> ReadDatanodeOptions(const Configuration& conf) {
   DatanodeOptions options;
   RETURN_IF_ERROR(ReadAddresses(conf, &options));
   RETURN_IF_ERROR(ReadWebHdfs(conf, &options));
+  RETURN_IF_ERROR(ReadSuperusers(conf, &options));
+  options.configuration = conf;
   options.links = ClusterLinks::ForHdfs(conf);
   ASSIGN_OR_RETURN(const std::vector<std::string> dirs, conf.Get(keys::kDataDirs));
   ASSIGN_OR_RETURN(options.volumes, ParseDataDirs(dirs));

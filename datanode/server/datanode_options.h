@@ -8,6 +8,8 @@
 #include "common/config/configuration.h"
 #include "common/http/cluster_links.h"
 #include "common/net/host_port.h"
+#include "common/security/group_mapping.h"
+#include "datanode/rpc/client_datanode_service.h"
 #include "datanode/storage/volume.h"
 #include "datanode/storage/volume_scanner.h"
 #include "datanode/transfer/transfer_context.h"
@@ -37,10 +39,16 @@ struct DatanodeOptions {
   std::string cluster_secret_file;
   TransferOptions transfer;
   WebHdfsOptions webhdfs;
+  Superusers superusers;
+  GroupMappingOptions groups;
+  Configuration configuration;  // What all this was read from.
 };
 
 // kInvalidArgument naming the key for what does not fit. May look up our own name.
 StatusOr<DatanodeOptions> ReadDatanodeOptions(const Configuration& conf);
+
+// That part of it which is `namenodes`.
+StatusOr<std::vector<HostPort>> ReadNamenodeAddresses(const Configuration& conf);
 
 // "/run/dn_HOST_PORT" with both in place.
 std::string DomainSocketPath(std::string pattern, const std::string& host, int port);

@@ -1,11 +1,15 @@
 #include "datanode/server/datanode_server.h"
 
+#include <algorithm>
 #include <atomic>
+#include <climits>
+#include <map>
 #include <set>
 
 #include "common/base/log.h"
 #include "common/base/random.h"
 #include "common/concurrent/thread_pool.h"
+#include "common/config/datanode_keys.h"
 #include "common/grpc/channel.h"
 #include "common/grpc/datanode_link_codec.h"
 #include "common/grpc/server.h"
@@ -34,6 +38,8 @@ constexpr int kMaxRecoveries = 64;
 constexpr Duration kRecoveryCallLimit = std::chrono::seconds(10);
 constexpr Duration kReconcileInterval = std::chrono::hours(6);
 constexpr Duration kDiskCheckInterval = std::chrono::minutes(1);
+// For the answer to whoever has asked for a shutdown.
+constexpr Duration kShutdownDelay = std::chrono::seconds(1);
 
 StatusOr<std::string> ReadBootId() {
   ASSIGN_OR_RETURN(std::string id, Env::Posix()->ReadFile("/proc/sys/kernel/random/boot_id"));
@@ -59,12 +65,10 @@ StatusOr<ClusterSecret> LoadSecret(const std::string& path) {
 // Members in order of construction: what stands below uses what stands above.
 class DatanodeServer::Impl {
  public:
-  Impl(const DatanodeOptions& options, ClusterSecret secret,
-       std::function<void(const std::string&)> on_fatal)
-      : options_(options), secret_(std::move(secret)), on_fatal_(std::move(on_fatal)) {
-    for (const HostPort& address : options_.namenodes) {
-      namenodes_.push_back({address, std::make_unique<EventReader>(&events_), nullptr, nullptr});
-    }
+  Impl(const DatanodeOptions& options, ClusterSecret secret, Surroundings surroundings)
+      : options_(options), secret_(std::move(secret)), surroundings_(std::move(surroundings)) {
+    for (const HostPort& address : options_.namenodes) namenodes_.push_back(NewSession(address));
+    namenode_count_ = namenodes_.size();
   }
   ~Impl() { Stop(); }
 
@@ -73,10 +77,11 @@ class DatanodeServer::Impl {
 
   const DatanodeOptions options_;
   const ClusterSecret secret_;
-  const std::function<void(const std::string&)> on_fatal_;
+  const Surroundings surroundings_;
   const Clock* const clock_ = Clock::Real();
   const uint64_t incarnation_ = SecureRandomSeed();
   std::atomic<bool> fatal_{false};
+  std::atomic<bool> serving_{false};  // from the end of Start to the beginning of Stop
   bool stopped_ = false;
 
   MetricsRegistry metrics_;
@@ -89,7 +94,9 @@ class DatanodeServer::Impl {
   StreamPool recoveries_{"dn-recover", kMaxRecoveries};  // of blocks, ordered by the NameNode
   StreamPool answers_{"dn-answer", kMaxRecoveries};      // answer other DataNodes' recoveries
   ThreadPool upkeep_{"dn-upkeep", 1};
+  ThreadPool group_pool_{"dn-groups", 1};
   RealTimer timer_;
+  GroupMapping groups_{options_.groups, &group_pool_, clock_};
 
   EventLog events_;
   std::unique_ptr<ReplicaStore> store_;
@@ -100,6 +107,7 @@ class DatanodeServer::Impl {
   std::unique_ptr<XceiverServer> xceivers_;
   std::string domain_socket_;
   std::unique_ptr<GrpcServer> recovery_server_;
+  std::unique_ptr<Reconfigurer> reconfigurer_;
   std::unique_ptr<ClientDatanodeService> rpc_service_;
   std::unique_ptr<RpcServer> rpc_;
   std::unique_ptr<WebHdfsTransfers> webhdfs_;
@@ -115,9 +123,14 @@ class DatanodeServer::Impl {
     std::unique_ptr<GrpcChannel> channel;
     std::unique_ptr<NamenodeLink> link;
   };
+  // Only RefreshNamenodes changes the list, on the one thread of `calls_` and under this lock. Start
+  // and Stop use the list while no call runs, and all others take the lock.
+  SharedMutex namenodes_mu_;
   std::vector<NamenodeSession> namenodes_;
+  std::atomic<size_t> namenode_count_{0};
   Mutex refused_mu_;
   std::set<std::string> refused_by_ GUARDED_BY(refused_mu_);
+  TimerHandle shutdown_;
   TimerHandle reconcile_;
   TimerHandle disk_check_;
   std::vector<std::unique_ptr<VolumeScanner>> scanners_;  // one per volume
@@ -129,16 +142,23 @@ class DatanodeServer::Impl {
   Status OpenRpc();
   Status OpenHttp();
   void MakeCommands();
+  NamenodeSession NewSession(const HostPort& address) {
+    return {address, std::make_unique<EventReader>(&events_), nullptr, nullptr};
+  }
   void MakeLink(NamenodeSession* session);
+  Status RefreshNamenodes();
+  bool IsRegisteredAt(const std::string& namenode);
   void StartUpkeep();
 
   void Fatal(const std::string& why) {
-    if (!fatal_.exchange(true)) on_fatal_(why);
+    if (!fatal_.exchange(true)) surroundings_.on_fatal(why);
   }
   void TellNamenodes(const DatanodeMessage& message) {
+    ReaderLock lock(namenodes_mu_);
     for (const NamenodeSession& session : namenodes_) session.link->Send(message);
   }
   void SendFullReports() {
+    ReaderLock lock(namenodes_mu_);
     for (const NamenodeSession& session : namenodes_) session.link->SendFullReport();
   }
   void Accepted(const std::string& namenode) EXCLUDES(refused_mu_);
@@ -175,11 +195,16 @@ Status DatanodeServer::Impl::Start() {
   LOG_INFO("datanode started address={} ipc={} http={} recovery={} uuid={} namenode={} socket={}",
            DataAddress(), rpc_->port(), http_->port(), recovery_server_->port(),
            store_->identity().datanode_uuid, namenodes, domain_socket_);
+  serving_ = true;
   return Status::Ok();
 }
 
 void DatanodeServer::Impl::Stop() {
   if (std::exchange(stopped_, true)) return;
+  serving_ = false;
+  if (rpc_ != nullptr) rpc_->Stop();
+  calls_.Stop();
+  shutdown_.Cancel();
   reconcile_.Cancel();
   disk_check_.Cancel();
   for (const auto& scanner : scanners_) scanner->Stop();
@@ -188,7 +213,6 @@ void DatanodeServer::Impl::Stop() {
   }
   if (webhdfs_ != nullptr) webhdfs_->Stop();
   if (http_ != nullptr) http_->Stop();
-  if (rpc_ != nullptr) rpc_->Stop();
   if (xceivers_ != nullptr) xceivers_->Stop();
   if (recovery_server_ != nullptr) recovery_server_->Stop(std::chrono::milliseconds(200));
   if (commands_ != nullptr) commands_->Stop();
@@ -197,7 +221,6 @@ void DatanodeServer::Impl::Stop() {
   recoveries_.Stop();
   answers_.Stop();
   copies_.Stop();
-  calls_.Stop();
   upkeep_.Stop();
   if (store_ != nullptr) store_->Close();
   for (const auto& pool : deletions_) pool->Stop();
@@ -261,13 +284,31 @@ Status DatanodeServer::Impl::OpenRpc() {
   options.host = options_.ipc.host;
   options.port = options_.ipc.port;
   options.io_threads = 1;
-  rpc_ = std::make_unique<RpcServer>(options, /*groups=*/nullptr, &calls_);
+  options.without_groups = ClientDatanodeService::OpenMethods();
+  rpc_ = std::make_unique<RpcServer>(options, &groups_, &calls_);
+  const auto limit_streams = [this](const Configuration& conf) -> Status {
+    ASSIGN_OR_RETURN(const int64_t streams, conf.Get(keys::kMaxTransferThreads));
+    xceivers_->SetMaxStreams(static_cast<int>(std::min<int64_t>(streams, INT_MAX)));
+    return Status::Ok();
+  };
+  reconfigurer_ = std::make_unique<Reconfigurer>(
+      options_.configuration, surroundings_.reload,
+      std::vector<Reconfigurer::Setting>{{keys::kMaxTransferThreads.name, limit_streams}}, clock_);
   ClientDatanodeOptions service;
   service.software_version = kSoftwareVersion;
   service.config_version = "core-3.0.0,hdfs-1";
   service.balancer_bandwidth = options_.balancer_bandwidth;
-  rpc_service_ = std::make_unique<ClientDatanodeService>(store_.get(), clock_, service,
-                                                         [this] { SendFullReports(); });
+  service.superusers = options_.superusers;
+  DatanodeControls controls;
+  controls.full_report = [this] { SendFullReports(); };
+  controls.shut_down = [this] {
+    shutdown_ = timer_.After(kShutdownDelay, surroundings_.on_shutdown);
+  };
+  controls.evict_writers = [this] { return transfer_.writers.EvictAll(); };
+  controls.refresh_namenodes = [this] { return RefreshNamenodes(); };
+  controls.reconfigurer = reconfigurer_.get();
+  rpc_service_ =
+      std::make_unique<ClientDatanodeService>(store_.get(), clock_, service, std::move(controls));
   rpc_->Add(rpc_service_->Protocol());
   return rpc_->Start();
 }
@@ -282,8 +323,8 @@ Status DatanodeServer::Impl::OpenHttp() {
   facts.software_version = kSoftwareVersion;
   facts.links = options_.links;
   for (const NamenodeSession& session : namenodes_) {
-    facts.namenodes.push_back(
-        {session.address.ToString(), [link = session.link.get()] { return link->registered(); }});
+    const std::string name = session.address.ToString();
+    facts.namenodes.push_back({name, [this, name] { return IsRegisteredAt(name); }});
   }
   facts.streams = [this] { return transfer_.active_streams.load(); };
   beans_ = AddStorageBeans(&metrics_, store_.get(), facts);
@@ -337,6 +378,50 @@ void DatanodeServer::Impl::MakeLink(NamenodeSession* session) {
   session->link = std::make_unique<NamenodeLink>(name, std::move(deps));
 }
 
+// Sessions with NameNodes that are still configured go on undisturbed.
+Status DatanodeServer::Impl::RefreshNamenodes() {
+  if (!serving_)
+    return UnavailableError("this DataNode is starting or stopping", Reason::kRetriable);
+  ASSIGN_OR_RETURN(const Configuration conf, surroundings_.reload());
+  ASSIGN_OR_RETURN(const std::vector<HostPort> addresses, ReadNamenodeAddresses(conf));
+  std::map<std::string, HostPort> wanted;
+  for (const HostPort& address : addresses) wanted.emplace(address.ToString(), address);
+  namenode_count_ += wanted.size();  // No refusal counts as that of all while the list changes.
+  for (size_t i = namenodes_.size(); i-- > 0;) {
+    const std::string name = namenodes_[i].address.ToString();
+    if (wanted.erase(name) > 0) continue;
+    NamenodeSession gone;
+    {
+      WriterLock lock(namenodes_mu_);
+      gone = std::move(namenodes_[i]);
+      namenodes_.erase(namenodes_.begin() + static_cast<ptrdiff_t>(i));
+    }
+    gone.link->Stop();
+    gone.channel.reset();
+    Accepted(name);
+    LOG_INFO("NameNode no longer served namenode={}", name);
+  }
+  for (const auto& [name, address] : wanted) {
+    NamenodeSession session = NewSession(address);
+    MakeLink(&session);
+    {
+      WriterLock lock(namenodes_mu_);
+      namenodes_.push_back(std::move(session));
+    }
+    namenodes_.back().link->Start();
+    LOG_INFO("NameNode added namenode={}", name);
+  }
+  namenode_count_ = namenodes_.size();
+  return Status::Ok();
+}
+
+bool DatanodeServer::Impl::IsRegisteredAt(const std::string& namenode) {
+  ReaderLock lock(namenodes_mu_);
+  return std::ranges::any_of(namenodes_, [&](const NamenodeSession& session) {
+    return session.address.ToString() == namenode && session.link->registered();
+  });
+}
+
 void DatanodeServer::Impl::Accepted(const std::string& namenode) {
   MutexLock lock(refused_mu_);
   refused_by_.erase(namenode);
@@ -347,7 +432,7 @@ void DatanodeServer::Impl::Refused(const std::string& namenode, const std::strin
   {
     MutexLock lock(refused_mu_);
     refused_by_.insert(namenode);
-    if (refused_by_.size() < namenodes_.size()) return;
+    if (refused_by_.size() < namenode_count_) return;
   }
   Fatal(why);
 }
@@ -434,10 +519,10 @@ StatusOr<std::shared_ptr<InterDatanodeProtocol>> DatanodeServer::Impl::ConnectFo
 // ---- the face
 // ------------------------------------------------------------------------------------
 
-StatusOr<std::unique_ptr<DatanodeServer>> DatanodeServer::Start(
-    const DatanodeOptions& options, std::function<void(const std::string&)> on_fatal) {
+StatusOr<std::unique_ptr<DatanodeServer>> DatanodeServer::Start(const DatanodeOptions& options,
+                                                                Surroundings surroundings) {
   ASSIGN_OR_RETURN(ClusterSecret secret, LoadSecret(options.cluster_secret_file));
-  auto impl = std::make_unique<Impl>(options, std::move(secret), std::move(on_fatal));
+  auto impl = std::make_unique<Impl>(options, std::move(secret), std::move(surroundings));
   RETURN_IF_ERROR(impl->Start());
   return std::unique_ptr<DatanodeServer>(new DatanodeServer(std::move(impl)));
 }

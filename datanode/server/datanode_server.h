@@ -19,10 +19,18 @@ namespace tusk::datanode {
 
 class DatanodeServer {
  public:
-  // `on_fatal`: the DataNode cannot go on (refused, too many volumes failed); the process should
-  // stop it and end with that line.
-  static StatusOr<std::unique_ptr<DatanodeServer>> Start(
-      const DatanodeOptions& options, std::function<void(const std::string&)> on_fatal);
+  struct Surroundings {
+    // The DataNode cannot go on (refused, too many volumes failed); the process should stop it and
+    // end with that line.
+    std::function<void(const std::string&)> on_fatal;
+    // An administrator has asked for its end; the process should stop it.
+    std::function<void()> on_shutdown;
+    // Reads the configuration's files again.
+    Reconfigurer::Reload reload;
+  };
+
+  static StatusOr<std::unique_ptr<DatanodeServer>> Start(const DatanodeOptions& options,
+                                                         Surroundings surroundings);
   ~DatanodeServer();
 
   void Stop();

@@ -12,6 +12,7 @@
 #include "common/protocol/datanode_info.h"
 #include "common/protocol/datanode_protocol.h"
 #include "datanode/storage/replica_store.h"
+#include "datanode/transfer/active_writers.h"
 
 namespace tusk::datanode {
 
@@ -65,6 +66,7 @@ struct TransferContext {
   DatanodeInfo self;
 
   std::atomic<int> active_streams{0};
+  ActiveWriters writers;
 };
 
 }  // namespace tusk::datanode

@@ -201,6 +201,7 @@ Status Xceiver::RunPipeline(const WriteBlockRequest& request, bool sent_ahead) {
   const bool closes = answers && request.stage == PipelineStage::kCloseRecovery;
   const auto sockets = std::make_shared<WriterSockets>(connection_);
   const auto session = std::make_shared<WriterSession>([sockets] { sockets->Shutdown(); });
+  const ActiveWriters::Entry known(&context_->writers, [&sockets] { sockets->Shutdown(); });
 
   std::unique_ptr<ReplicaWriter> writer;
   if (closes) {

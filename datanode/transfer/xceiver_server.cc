@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <climits>
 #include <vector>
 
 #include "common/base/log.h"
@@ -49,7 +50,8 @@ StatusOr<std::unique_ptr<XceiverServer>> XceiverServer::Listen(const Options& op
 XceiverServer::XceiverServer(TransferContext* context, std::vector<Listener> tcp)
     : context_(context),
       tcp_(std::move(tcp)),
-      pool_("block-stream", context->options.max_streams) {}
+      pool_("block-stream", INT_MAX),
+      max_streams_(context->options.max_streams) {}
 
 XceiverServer::~XceiverServer() {
   Stop();
@@ -161,10 +163,15 @@ void XceiverServer::StartStream(ConnectionPtr connection) {
     if (stopped_) return;
     streaming_[connection.get()] = connection;
   }
-  const Status started = pool_.Run([this, connection] { Stream(connection); });
+  // Only this thread starts streams, so none slips in between the look and the start.
+  const int limit = max_streams_;
+  const Status started =
+      pool_.busy() < limit
+          ? pool_.Run([this, connection] { Stream(connection); })
+          : ResourceExhaustedError("all " + std::to_string(limit) + " threads are taken");
   if (started.ok()) return;
   LOG_WARN("connection closed peer={} error={} (dfs.datanode.max.transfer.threads is {})",
-           connection->peer(), started, context_->options.max_streams);
+           connection->peer(), started, limit);
   MutexLock lock(mu_);
   streaming_.erase(connection.get());
 }
@@ -187,8 +194,7 @@ void XceiverServer::Stream(const ConnectionPtr& connection) {
 // The way back through epoll wakes two threads instead of one.
 bool XceiverServer::Linger(PeerConnection* connection) {
   pollfd fd{connection->socket().fd(), POLLIN, 0};
-  const bool allowed =
-      lingering_.fetch_add(1) < context_->options.max_streams / kStreamsPerLingering;
+  const bool allowed = lingering_.fetch_add(1) < max_streams_ / kStreamsPerLingering;
   const bool ready = allowed && ::poll(&fd, 1, kLingerMillis) > 0;
   lingering_.fetch_sub(1);
   return ready;

@@ -46,6 +46,9 @@ class XceiverServer {
   void Serve();
   void Stop() EXCLUDES(mu_);
 
+  // Streams above a lowered limit go on to their end.
+  void SetMaxStreams(int streams) { max_streams_ = streams; }
+
   int port() const { return tcp_.front().port(); }
   // Also listens on a unix socket: before Serve. Its path may depend on port().
   Status ListenUnix(const std::string& path);
@@ -81,6 +84,7 @@ class XceiverServer {
   std::thread waiter_;
   std::unique_ptr<ListenerPause> pause_;  // the waiter's
   std::atomic<int> lingering_{0};
+  std::atomic<int> max_streams_;
 
   Mutex mu_;
   bool stopped_ GUARDED_BY(mu_) = false;
