@@ -42,6 +42,7 @@ StatusOr<LocatedBlocks> GetBlockLocations(OpContext& ns, const Caller& caller,
     RETURN_IF_ERROR(CheckIsFile(resolved));
     const Inode& file = *resolved.last();
     RETURN_IF_ERROR(checker.CheckPath(resolved, FsAction::kRead));
+    RETURN_IF_ERROR(CheckNotKeptFromSuperuser(ns, caller, file));
     blocks = BlocksOf(ns, file, resolved);
     id = file.id;
     atime_ms = resolved.in_snapshots ? INT64_MAX : file.atime_ms;
