@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Fetches what the compatibility tests drive: Hadoop's Java client, its NameNode, DataNode and MapReduce (Maven),
 # hdfs-native and PySpark (PyPI), and builds the judge of histories (Go). Nothing of them enters the tree. Idempotent; says what it does.
+#   install.sh hbase|airflow   fetches only that. The deep test that needs it does so itself.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 cache=${TUSK_COMPAT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/tusk-compat}
@@ -33,18 +34,28 @@ fetch_jars() {  # WHAT POM FOLDER [ARTIFACT...]: the jars a POM asks for with al
   done
   cp "$2" "$folder/complete"
 }
+fetch_packages() {  # WHAT REQUIREMENTS FOLDER [OPTION OF PIP...]: a virtual environment with them
+  local folder=$cache/$3
+  if cmp -s "$2" "$folder/requirements.txt"; then return; fi
+  echo "fetching $1"
+  [ -x "$folder/bin/python" ] || python3 -m venv "$folder"
+  "$folder/bin/pip" install -q --disable-pip-version-check -r "$2" "${@:4}"
+  cp "$2" "$folder/requirements.txt"
+}
+
+case ${1:-} in
+  "") ;;
+  hbase) fetch_jars HBase "$here/hbase/pom.xml" hbase; exit ;;
+  airflow) fetch_packages Airflow "$here/airflow/requirements.txt" airflow --no-deps; exit ;;
+  *) echo "usage: install.sh [hbase|airflow]" >&2; exit 2 ;;
+esac
 fetch_jars "Hadoop's Java client" "$here/pom.xml" hadoop
 fetch_jars "Hadoop's NameNode and DataNode" "$here/server/pom.xml" server
 # No release of Hadoop can be fetched whole: 3.4.3 lacks these two jars, and 3.4.2 its parent POM.
 fetch_jars "Hadoop's MapReduce, its examples and tools" "$here/mapreduce/pom.xml" mapreduce \
   org.apache.hadoop:hadoop-{mapreduce-examples,streaming}:3.4.2
 fetch_jars "Hadoop's contract tests" "$here/contract/pom.xml" contract org.apache.hadoop:hadoop-{common,hdfs}:3.4.3:jar:tests
-if ! cmp -s "$here/requirements.txt" "$cache/venv/requirements.txt"; then
-  echo "fetching hdfs-native and PySpark"
-  [ -x "$cache/venv/bin/python" ] || python3 -m venv "$cache/venv"
-  "$cache/venv/bin/pip" install -q --disable-pip-version-check -r "$here/requirements.txt"
-  cp "$here/requirements.txt" "$cache/venv/requirements.txt"
-fi
+fetch_packages "hdfs-native and PySpark" "$here/requirements.txt" venv
 if ! cmp -s "$here/judge/main.go" "$cache/judge.go"; then
   echo "building the judge of histories"
   (cd "$here/judge" && go build -buildvcs=false -o "$cache/judge" .)
