@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # contract_test.sh [--hadoop] [SCHEME [PATTERN]]: Hadoop's own file system contract tests, over hdfs:// and webhdfs://.
 # Each must pass, unless contract/not_on_hadoop.txt says that it fails or is skipped on Hadoop too. --hadoop runs them on
-# Hadoop's daemons and prints the lines for that file. PATTERN chooses classes. TUSK_KEEP=1 keeps the stack traces.
+# Hadoop's daemons and prints the lines for that file. PATTERN chooses classes. TUSK_KEEP=1 keeps stack traces and times.
 . "$(dirname "$0")/../lib/cluster.sh"
 . "$(dirname "$0")/stock.sh"
 here=$(cd "$(dirname "$0")/contract" && pwd)
-[ -n "${TUSK_DEEP:-}" ] || [ $# -gt 0 ] || { echo "SKIPPED: it takes minutes; TUSK_DEEP=1 runs it"; exit 77; }
+[ $# -gt 0 ] || only_deep
 need_java_server
 [ -e "$compat_cache/contract/complete" ] ||
   skip_unless_required "Hadoop's tests are not installed (tests/compat/install.sh fetches them)"
@@ -24,12 +24,24 @@ classes() {  # SCHEME
   fi
 }
 
-# The tests write blocks of 1 KiB and less.
-settings=(dfs.namenode.fs-limits.min-block-size=0 dfs.heartbeat.interval=1s)
+# The tests write blocks of 1 KiB and less, thousands of them. Our DataNodes would sync each, which Hadoop's do not.
+settings=(dfs.namenode.fs-limits.min-block-size=0 dfs.heartbeat.interval=1s dfs.datanode.synconclose=false)
 if [ $on_hadoop = yes ]; then
   start_stock_cluster 3 "${settings[@]}"
 else
-  start_cluster --workers 3 -D "${settings[0]}" -D "${settings[1]}"
+  # The DataNodes have one host name, as Hadoop's do here: a test compares the hosts of two shuffled answers in order.
+  start_cluster --workers 1 -D "${settings[0]}" -D "${settings[1]}" -D "${settings[2]}" -D dfs.replication=3 -D tusk.domain.socket.path=
+  base=$(free_base_port)
+  for port in $base $((base + 4)); do
+    tusk datanode -D dfs.datanode.hostname=127.0.10.1 -D "dfs.datanode.data.dir=$scratch/data$port" \
+      -D "dfs.datanode.address=127.0.10.1:$port" -D "dfs.datanode.ipc.address=127.0.10.1:$((port + 1))" \
+      -D "dfs.datanode.http.address=127.0.10.1:$((port + 2))" -D "tusk.datanode.link.address=127.0.10.1:$((port + 3))" \
+      >"$cluster/logs/datanode-$port.log" 2>&1 &
+    stock_pids+=($!)
+    disown $!
+  done
+  all_are_live() { hdfs dfsadmin -report | grep 'Live datanodes (3)'; }
+  eventually 30 all_are_live
 fi
 
 cd "$scratch" || exit

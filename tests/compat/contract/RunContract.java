@@ -8,6 +8,7 @@ import org.junit.runner.notification.RunListener;
 public class RunContract extends RunListener {
   private final PrintStream results = System.out;
   private boolean told;
+  private long began;
 
   private void tell(String outcome, Description test, String reason) {
     String name = test.getClassName().replaceAll(".*[.]", "") + "." + test.getMethodName();
@@ -18,6 +19,7 @@ public class RunContract extends RunListener {
   @Override
   public void testStarted(Description test) {
     told = false;
+    began = System.nanoTime();
   }
 
   @Override
@@ -38,6 +40,7 @@ public class RunContract extends RunListener {
 
   @Override
   public void testFinished(Description test) {
+    System.err.println("took " + (System.nanoTime() - began) / 1_000_000 + " ms: " + test);
     if (!told) tell("passed", test, "");
   }
 
