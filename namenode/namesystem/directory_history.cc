@@ -1,6 +1,7 @@
 // The part of Directory that serves snapshots: reading through one, keeping what it sees before that
 // changes, and freeing what none sees any more.
 #include <algorithm>
+#include <ranges>
 #include <unordered_set>
 
 #include "namenode/namesystem/directory.h"
@@ -143,7 +144,17 @@ void Directory::Recharge(Inode* inode) {
     history.charge.length += block.length();
     history.charge.space += ByteSum{block.length()} * inode->replication;
   }
-  history.charged_to = history.versions.empty() ? kNoSnapshot : history.versions.back()->kept_for;
+  // A version with nothing of the charge must not draw it to its snapshot, or a restart would move it.
+  history.charged_to = kNoSnapshot;
+  for (const auto& version : history.versions | std::views::reverse) {
+    const uint32_t count = version->blocks.size();
+    if (inode->only_in_snapshots ||
+        (count > 0 && (count > inode->blocks.size() ||
+                       inode->blocks[count - 1].id != version->blocks[count - 1].id))) {
+      history.charged_to = version->kept_for;
+      break;
+    }
+  }
   charge(+1);
 }
 

@@ -54,6 +54,21 @@ TEST_F(FeaturesTest, AQuotaOnNamesRefusesAllOfACallThatDoesNotFit) {
   EXPECT_EQ(ops::SetQuota(*ns_, As("bob"), "/d", 9, kKeepQuota).reason(), Reason::kAccessControl);
 }
 
+TEST_F(FeaturesTest, WhatASnapshotKeepsOfAFileThatMovedAwayCountsThereAlsoAfterARestart) {
+  ASSERT_OK(MakeDirectory("/e"));
+  WriteFile("/d/f", "dn", 100);
+  for (const char* root : {"/d", "/e"}) ASSERT_OK(ops::SetSnapshottable(*ns_, Super(), root, true));
+  ASSERT_OK(ops::CreateSnapshot(*ns_, Super(), "/d", "s"));
+  ASSERT_OK(ops::Truncate(*ns_, Super(), "/d/f", 0, "c1"));
+  ASSERT_OK(ops::Rename2(*ns_, Super(), "/d/f", "/e/f", false, false));
+  ASSERT_OK(ops::CreateSnapshot(*ns_, Super(), "/e", "s"));
+  ASSERT_OK(ops::SetPermission(*ns_, Super(), "/e/f", {0600}));
+  RestartFromImage();
+  Settle();
+  EXPECT_EQ(ops::GetContentSummary(*ns_, Super(), "/d")->snapshot_length, 100);
+  EXPECT_EQ(ops::GetContentSummary(*ns_, Super(), "/e")->snapshot_length, 0);
+}
+
 TEST_F(FeaturesTest, AQuotaOnSpaceCountsReplicasAndAWholeBlockWhileItIsWritten) {
   ASSERT_OK(ops::SetQuota(*ns_, Super(), "/d", kKeepQuota, 1100));
   WriteFile("/d/f", "dn", 100);
