@@ -41,6 +41,14 @@ TEST_F(NamesTest, MkdirsMakesParentsAndIsIdempotent) {
   EXPECT_EQ(status->children_num, 1);
 }
 
+TEST_F(NamesTest, AFileInTheWayIsToldOnlyToThoseWhoCanReachIt) {
+  ASSERT_OK(Mkdirs("/closed", As("hdfs"), 0700));
+  WriteFile("/closed/f", "dn1");
+  EXPECT_THAT(Mkdirs("/closed/f/x", As("bob")), MessageContains("access=EXECUTE"));
+  EXPECT_THAT(ops::Delete(*ns_, Super(), "/closed/f/x", true), HasReason(Reason::kAccessControl));
+  EXPECT_FALSE(Exists("/closed/f/x"));
+}
+
 TEST_F(NamesTest, MkdirsRefusesFilesInTheWay) {
   WriteFile("/f", "dn1");
   EXPECT_THAT(Mkdirs("/f"), HasReason(Reason::kFileAlreadyExists));

@@ -61,12 +61,15 @@ StatusOr<ResolvedPath> OpContext::Resolve(const std::string& path) const {
                                Reason::kSnapshotAccessControl);
 }
 
-StatusOr<ResolvedPath> OpContext::ResolveNew(const std::string& path) const {
+StatusOr<ResolvedPath> OpContext::ResolveNew(const Caller& caller, const std::string& path) const {
   ASSIGN_OR_RETURN(const ParsedPath parsed, ParsePath(path));
   if (path.find(kSnapshotList) != std::string::npos) RETURN_IF_ERROR(Resolve(path).status());
   RETURN_IF_ERROR(CheckNewPath(path, parsed, static_cast<size_t>(options_.max_component_length)));
   ASSIGN_OR_RETURN(ResolvedPath resolved, state.directory.Resolve(parsed));
   if (!resolved.exists() && !resolved.inodes.back()->directory) {
+    // Only a caller who can reach the file is told of it.
+    resolved.components.resize(resolved.inodes.size() - 1);
+    RETURN_IF_ERROR(Checker(caller).CheckTraverse(resolved));
     return FailedPreconditionError(
         resolved.Prefix(resolved.inodes.size() - 1) + " (is not a directory)",
         Reason::kParentNotDirectory);

@@ -61,7 +61,8 @@ class OpContext {
   // For a change, so a path into a snapshot is refused.
   StatusOr<ResolvedPath> Resolve(const std::string& path) const REQUIRES_SHARED(mu);
   // For a name that is to be made: also checks its text, and that no file stands in the way.
-  StatusOr<ResolvedPath> ResolveNew(const std::string& path) const REQUIRES_SHARED(mu);
+  StatusOr<ResolvedPath> ResolveNew(const Caller& caller, const std::string& path) const
+      REQUIRES_SHARED(mu);
   // As Resolve, and the path must be a file: kFileNotFound.
   StatusOr<ResolvedPath> ResolveFile(const std::string& path, bool to_read = false) const
       REQUIRES_SHARED(mu);

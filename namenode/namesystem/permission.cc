@@ -54,14 +54,15 @@ Status PermissionChecker::CheckInode(const Inode& inode, FsAction action) const 
 }
 
 Status PermissionChecker::CheckTraverse(const ResolvedPath& path) const {
-  if (superuser_ || !enabled_) return Status::Ok();
-  for (size_t i = 0; i < path.inodes.size() && i < path.components.size(); ++i) {
+  const bool free = superuser_ || !enabled_;
+  for (size_t i = free ? path.inodes.size() - 1 : 0;
+       i < path.inodes.size() && i < path.components.size(); ++i) {
     const Inode& inode = *path.inodes[i];
     if (!inode.directory) {
       return PermissionDeniedError(path.Prefix(i) + " (is not a directory)",
                                    Reason::kAccessControl);
     }
-    if (!Allows(inode, FsAction::kExecute))
+    if (!free && !Allows(inode, FsAction::kExecute))
       return Denied(inode, FsAction::kExecute, path.Prefix(i));
   }
   return Status::Ok();

@@ -67,7 +67,7 @@ StatusOr<AppendResult> Append(OpContext& ns, const Caller& caller, const std::st
   if (const auto* entry = ns.FindRetry(caller)) return RetriedAppend(ns, caller, *entry, flags);
   RETURN_IF_ERROR(ns.CheckNotInSafeMode("Cannot append to file" + path));
   ASSIGN_OR_RETURN(const ResolvedPath resolved, ns.Resolve(path));
-  RETURN_IF_ERROR(ns.Checker(caller).CheckPath(resolved, FsAction::kWrite));
+  RETURN_IF_ERROR(ns.Checker(caller).CheckTraverse(resolved));
   Inode* const file = resolved.last();
   if (file == nullptr) {
     return NotFoundError(
@@ -75,8 +75,11 @@ StatusOr<AppendResult> Append(OpContext& ns, const Caller& caller, const std::st
         Reason::kFileNotFound);
   }
   if (file->directory) {
-    return NotFoundError("Path is not a file: " + path, Reason::kFileNotFound);
+    return AlreadyExistsError(
+        "Cannot append to directory " + path + "; already exists as a directory.",
+        Reason::kFileAlreadyExists);
   }
+  RETURN_IF_ERROR(ns.Checker(caller).CheckPath(resolved, FsAction::kWrite));
   RETURN_IF_ERROR(
       TakeOverLease(ns, "APPEND_FILE", file, path, client_name, caller.host, /*force=*/false)
           .status());

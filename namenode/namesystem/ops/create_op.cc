@@ -51,9 +51,9 @@ StatusOr<FileStatus> Create(OpContext& ns, const Caller& caller, const CreateArg
     WriterLock lock(ns.mu);
     if (const auto* entry = ns.FindRetry(caller)) return FirstAnswer(*entry);
     RETURN_IF_ERROR(ns.CheckNotInSafeMode("Cannot create file" + args.path));
-    ASSIGN_OR_RETURN(const ResolvedPath resolved, ns.ResolveNew(args.path));
+    ASSIGN_OR_RETURN(const ResolvedPath resolved, ns.ResolveNew(caller, args.path));
     const PermissionChecker checker = ns.Checker(caller);
-    RETURN_IF_ERROR(checker.CheckTraverse(resolved));
+    RETURN_IF_ERROR(checker.CheckAncestor(resolved, FsAction::kWrite));
     Inode* existing = resolved.last();
     if (existing != nullptr && existing->directory) {
       return AlreadyExistsError(args.path + " already exists as a directory",
@@ -62,7 +62,6 @@ StatusOr<FileStatus> Create(OpContext& ns, const Caller& caller, const CreateArg
     if (existing != nullptr && overwrite) {
       RETURN_IF_ERROR(checker.CheckPath(resolved, FsAction::kWrite));
     }
-    RETURN_IF_ERROR(checker.CheckAncestor(resolved, FsAction::kWrite));
     if (!args.create_parent && resolved.parent() == nullptr) {
       return NotFoundError(
           "Parent directory doesn't exist: " + resolved.Prefix(resolved.components.size() - 1),
@@ -87,7 +86,7 @@ StatusOr<FileStatus> Create(OpContext& ns, const Caller& caller, const CreateArg
     const Inode& nearest = existing != nullptr ? *resolved.parent() : *resolved.inodes.back();
     MissingDirectories missing(ns.state, nearest, caller.user.name, create->mutable_directories());
     // Missing ancestors are as open as the nearest one that exists.
-    missing.AddParents(resolved, missing.above().permission, missing.above().permission);
+    missing.AddParents(resolved, missing.above().permission, std::nullopt);
     if (existing != nullptr) create->set_overwritten_id(existing->id.value());
     if (existing == nullptr || ns.state.directory.IsInSnapshot(*existing)) {
       RETURN_IF_ERROR(CheckQuotas(ns.state.directory, nearest,

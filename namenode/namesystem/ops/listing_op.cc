@@ -70,7 +70,9 @@ StatusOr<std::optional<FileStatus>> GetFileInfo(OpContext& ns, const Caller& cal
     if (resolved.status().code() == Code::kNotFound) return std::optional<FileStatus>();
     return std::move(resolved).status();
   }
-  RETURN_IF_ERROR(ns.Checker(caller).CheckTraverse(*resolved));
+  // To the superuser a path that leads through a file is just missing, as in Hadoop.
+  const PermissionChecker checker = ns.Checker(caller);
+  if (!checker.may_do_anything()) RETURN_IF_ERROR(checker.CheckTraverse(*resolved));
   if (!resolved->exists()) return std::optional<FileStatus>();
   return std::optional(StatusAt(ns.state.directory, *resolved, *resolved->last(), ""));
 }
@@ -87,7 +89,7 @@ StatusOr<std::optional<FileStatus>> GetLocatedFileInfo(OpContext& ns, const Call
       return std::move(resolved).status();
     }
     const PermissionChecker checker = ns.Checker(caller);
-    RETURN_IF_ERROR(checker.CheckTraverse(*resolved));
+    if (!checker.may_do_anything()) RETURN_IF_ERROR(checker.CheckTraverse(*resolved));
     if (!resolved->exists()) return status;
     const Inode& inode = *resolved->last();
     if (inode.is_file()) RETURN_IF_ERROR(checker.CheckPath(*resolved, FsAction::kRead));

@@ -13,7 +13,7 @@ StatusOr<bool> Mkdirs(OpContext& ns, const Caller& caller, const std::string& pa
   WriterLock lock(ns.mu);
   if (ns.FindRetry(caller) != nullptr) return true;
   RETURN_IF_ERROR(ns.CheckNotInSafeMode("Cannot create directory " + path));
-  ASSIGN_OR_RETURN(const ResolvedPath resolved, ns.ResolveNew(path));
+  ASSIGN_OR_RETURN(const ResolvedPath resolved, ns.ResolveNew(caller, path));
   const PermissionChecker checker = ns.Checker(caller);
   RETURN_IF_ERROR(checker.CheckTraverse(resolved));
   if (resolved.exists()) {
@@ -33,7 +33,7 @@ StatusOr<bool> Mkdirs(OpContext& ns, const Caller& caller, const std::string& pa
   made->set_time_ms(ns.NowMs());
   const Inode& ancestor = *resolved.inodes.back();
   MissingDirectories missing(ns.state, ancestor, caller.user.name, made->mutable_directories());
-  missing.AddParents(resolved, masked, unmasked.value_or(masked));
+  missing.AddParents(resolved, masked, unmasked);
   missing.Add(resolved.name(), masked, unmasked.value_or(masked));
   RETURN_IF_ERROR(
       CheckQuotas(ns.state.directory, ancestor, {.directories = made->directories_size()}));

@@ -1,6 +1,7 @@
 // Missing parents of a path, as edits that make them.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "namenode/namesystem/acl_rules.h"
@@ -35,13 +36,13 @@ class MissingDirectories {
     ToRecords(mode.acl, made->mutable_acl());
   }
 
-  // Adds those that are missing above the last component. Their owner can always go on in them.
-  void AddParents(const ResolvedPath& path, FsPermission masked, FsPermission unmasked) {
-    const auto passable = [](FsPermission permission) {
-      return FsPermission{static_cast<uint16_t>((permission.bits & 0777) | 0300)};
-    };
+  // Adds those that are missing above the last component. Their owner can go on in them, unless they
+  // inherit a default ACL: then `unmasked` counts as it is, as in Hadoop.
+  void AddParents(const ResolvedPath& path, FsPermission masked,
+                  std::optional<FsPermission> unmasked) {
+    const FsPermission passable{static_cast<uint16_t>((masked.bits & 0777) | 0300)};
     for (size_t i = path.inodes.size(); i < path.components.size(); ++i) {
-      Add(path.components[i - 1], passable(masked), passable(unmasked));
+      Add(path.components[i - 1], passable, unmasked.value_or(passable));
     }
   }
 

@@ -19,7 +19,6 @@ proto::edits::EditOp RenameEdit(const Inode& inode, const Inode& parent, const s
 // What snapshots and quotas have against moving `inode` into `parent`, in the place of `replaced`.
 Status CheckMove(const Directory& directory, const Inode& inode, const Inode& parent,
                  const Inode* replaced) {
-  RETURN_IF_ERROR(CheckHasNoSnapshots(directory, inode));
   Totals more = directory.TotalsOf(inode);
   if (more.snapshottable > 0 && SnapshottableAbove(directory, parent) != nullptr) {
     return FailedPreconditionError(
@@ -62,7 +61,8 @@ StatusOr<bool> Rename(OpContext& ns, const Caller& caller, const std::string& so
   if (ns.FindRetry(caller) != nullptr) return true;
   RETURN_IF_ERROR(ns.CheckNotInSafeMode("Cannot rename " + source));
   ASSIGN_OR_RETURN(const ResolvedPath from, ns.Resolve(source));
-  ASSIGN_OR_RETURN(ResolvedPath to, ns.ResolveNew(target));
+  RETURN_IF_ERROR(ns.Checker(caller).CheckTraverse(from));
+  ASSIGN_OR_RETURN(ResolvedPath to, ns.ResolveNew(caller, target));
   if (from.exists()) {
     RETURN_IF_ERROR(
         ns.options().protected_directories.CheckMayGo(ns.state.directory, *from.last()));
@@ -79,7 +79,8 @@ StatusOr<bool> Rename(OpContext& ns, const Caller& caller, const std::string& so
   RETURN_IF_ERROR(checker.CheckAncestor(to, FsAction::kWrite));
   Inode* const inode = from.last();
   if (inode == nullptr || from.components.empty()) return false;
-  if (from.text == to.text) return inode->is_file();
+  RETURN_IF_ERROR(CheckHasNoSnapshots(ns.state.directory, *inode));
+  if (from.text == to.text) return true;
   if (to.exists() || to.parent() == nullptr) return false;
   if (ns.state.directory.IsBelow(*to.parent(), *inode)) return false;
   RETURN_IF_ERROR(CheckRoom(ns, *to.parent()));
@@ -97,7 +98,8 @@ Status Rename2(OpContext& ns, const Caller& caller, const std::string& source,
     if (ns.FindRetry(caller) != nullptr) return Status::Ok();
     RETURN_IF_ERROR(ns.CheckNotInSafeMode("Cannot rename " + source));
     ASSIGN_OR_RETURN(const ResolvedPath from, ns.Resolve(source));
-    ASSIGN_OR_RETURN(const ResolvedPath to, ns.ResolveNew(target));
+    RETURN_IF_ERROR(ns.Checker(caller).CheckTraverse(from));
+    ASSIGN_OR_RETURN(const ResolvedPath to, ns.ResolveNew(caller, target));
     if (from.exists()) {
       RETURN_IF_ERROR(
           ns.options().protected_directories.CheckMayGo(ns.state.directory, *from.last()));
@@ -113,6 +115,7 @@ Status Rename2(OpContext& ns, const Caller& caller, const std::string& source,
     if (from.components.empty()) {
       return FailedPreconditionError("rename source cannot be the root");
     }
+    RETURN_IF_ERROR(CheckHasNoSnapshots(ns.state.directory, *inode));
     if (from.text == to.text) {
       return AlreadyExistsError(
           "The source " + source + " and destination " + target + " are the same",
