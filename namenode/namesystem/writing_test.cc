@@ -164,6 +164,13 @@ TEST_F(WritingTest, AddBlockAskedAgainAnswersTheSameBlock) {
   EXPECT_EQ(MustAdd("/f", done), second);
 }
 
+TEST_F(WritingTest, TheFirstAddBlockOfAnAppendToAFullBlockCanBeAskedAgain) {
+  WriteFile("/f", "dn1", 1024);
+  ASSERT_OK(ops::Append(*ns_, Super(), "/f", "c1", 0));
+  const ExtendedBlock added = MustAdd("/f");
+  EXPECT_EQ(MustAdd("/f"), added);
+}
+
 TEST_F(WritingTest, AddBlockRefusesAPreviousThatIsNotTheLast) {
   ASSERT_OK(Create("/f"));
   ExtendedBlock wrong = MustAdd("/f");

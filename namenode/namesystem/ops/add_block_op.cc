@@ -41,16 +41,13 @@ StatusOr<PreviousIs> ComparePrevious(const Directory& directory, const std::stri
                                      const std::optional<ExtendedBlock>& previous) {
   const uint32_t count = file.blocks.size();
   const auto is = [&](uint32_t blocks) {  // `previous` is the last of the first `blocks` blocks
-    return blocks == 0 ? !previous.has_value()
-                       : previous.has_value() && Matches(previous->block, file.blocks[blocks - 1]);
+    if (blocks == 0) return !previous.has_value();
+    const BlockEntry& block = file.blocks[blocks - 1];
+    if (previous.has_value()) return Matches(previous->block, block);
+    // An append to a file whose last block is full or shortened begins with no block of its own.
+    return block.complete() && (block.length() >= file.block_size || directory.IsShortened(block));
   };
   if (is(count)) return PreviousIs::kLast;
-  // An append to a file whose last block is full or shortened begins with no block of its own.
-  if (!previous.has_value() && file.blocks.back().complete() &&
-      (file.blocks.back().length() >= file.block_size ||
-       directory.IsShortened(file.blocks.back()))) {
-    return PreviousIs::kLast;
-  }
   if (count > 0 && is(count - 1)) {
     const BlockEntry& last = file.blocks.back();
     if (last.length() == 0 && !last.complete()) return PreviousIs::kPenultimate;
