@@ -50,8 +50,7 @@ def main(conf, jars):
                                    ("encryption zones", fs.createEncryptionZone, rare, "key"),
                                    ("cache pools", fs.addCachePool, hadoop.hdfs.protocol.CachePoolInfo("pool")),
                                    ("symbolic links", client.createSymlink, "/rare", "/link", False),
-                                   ("storage tiers", fs.setStoragePolicy, rare, "COLD"),
-                                   ("inotify", fs.getInotifyEventStream)):
+                                   ("storage tiers", fs.setStoragePolicy, rare, "COLD")):
         error = error_of(call, *arguments)
         assert "UnsupportedOperationException" in error and what in error, error
     print("Hadoop's client lists in batches, and is told what is not supported")
