@@ -41,4 +41,4 @@ foreach(library datanode_link namenode_blocks namenode_edits namenode_ha namenod
   list(APPEND planted_libraries planted_${library})
 endforeach()
 
-tusk_folders(engine sim durability integration compat shell fuzz)
+tusk_folders(engine model sim durability integration compat shell fuzz)

@@ -10,14 +10,14 @@ foreach(script ${scripts})
   tusk_shell_test(integration.${name} ${script} LABELS integration TIMEOUT ${limit})
 endforeach()
 
-tusk_program(namespace_load SRCS namespace_load.cc DEPS client common_config common_base)
+tusk_program(namespace_load SRCS namespace_load.cc DEPS test_model client common_config common_testing)
 set_target_properties(namespace_load PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
 
 tusk_program(namespace_history SRCS namespace_history.cc DEPS client common_config common_base)
 set_target_properties(namespace_history PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
 
 tusk_program(namenode_kills SRCS namenode_kills.cc load_client.cc
-             DEPS client common_rpc common_rpc_hdfs common_config common_net common_process common_security
+             DEPS test_model client common_rpc common_rpc_hdfs common_config common_net common_process common_security
                   proto_hadoop_client_namenode)
 set_target_properties(namenode_kills PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
 

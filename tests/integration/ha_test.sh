@@ -22,7 +22,7 @@ both_ready() { tusk cluster start --dir "$cluster"; }
 # under_load WHAT COMMAND...: runs it while clients work, and says how long the unluckiest has waited.
 under_load() {
   "$TUSK_BIN/../tests/namespace_load" --conf "$HADOOP_CONF_DIR" --threads 4 --seconds $((4 * slowdown)) \
-    --errors no >"$scratch/load.log" 2>"$scratch/load.err" &
+    >"$scratch/load.log" 2>"$scratch/load.err" &
   local load=$! what=$1
   sleep 1
   "${@:2}"

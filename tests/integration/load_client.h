@@ -1,5 +1,5 @@
-// One client of the NameNode's kill test: asks through real RPC, remembers every call and answer,
-// and compares them with what the NameNode says after each of its restarts.
+// One client of the NameNode's kill test: asks through real RPC, compares every answer with the model's,
+// and its whole folder after each of the NameNode's restarts.
 //
 // Its folder is its own, so what should be there follows from its own calls. A call without an
 // answer has happened whole or not at all; it is repeated under its call id until an answer comes.
@@ -10,9 +10,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <map>
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -20,7 +18,8 @@
 #include "common/base/random.h"
 #include "common/base/status.h"
 #include "common/concurrent/mutex.h"
-#include "common/rpc/client.h"
+#include "common/rpc/client_protocol_stub.h"
+#include "tests/model/random_operations.h"
 
 namespace tusk {
 
@@ -52,55 +51,38 @@ class LoadClient {
   std::vector<std::string> losses() const EXCLUDES(mu_);
 
  private:
-  struct Entry {
-    bool directory = false;
-    int64_t file_id = 0;  // 0: not known yet
-    int64_t length = 0;
-    int permission = -1;  // -1: not known
-  };
-  using Tree = std::map<std::string, Entry>;  // by path
-
   struct Call {
     std::string method;
     std::shared_ptr<const std::string> body;
     int32_t call_id = 0;
     int tries = 0;
-    bool at_most_once = false;
     std::string answer;
-    std::string text;  // for people
   };
 
   // ---- operations ----
-  void OneOperation();
-  void MakeFolders();
-  void CreateFile();
+  void Do(const model::Operation& op);
+  model::Answer Ask(const model::Operation& op);
   void WriteFile();
-  void Rename(const std::string& from);
-  void Delete(const std::string& path);
-  void SetPermission(const std::string& path);
 
   // ---- calls ----
-  Call MakeCall(std::string method, const google::protobuf::MessageLite& request, bool at_most_once,
-                std::string text);
+  // The way of `changes_` and of `reads_` to the NameNode.
+  Status Send(bool is_change, std::string_view method, RpcRetry kind,
+              const google::protobuf::MessageLite& request,
+              google::protobuf::MessageLite* response);
   StatusOr<std::string> Try(Call* call);
-  // Until there is an answer; kCancelled when the NameNode is gone for good.
-  StatusOr<std::string> TryUntilAnswered(Call* call);
-  // A change of the tree: `after` is what it leads to. Empty: refused or given up.
-  std::optional<std::string> Change(Call call, Tree after);
+  // Until there is an answer, or the NameNode seems gone for good. `unanswered` runs before each new try.
+  StatusOr<std::string> TryUntilAnswered(
+      Call* call, const std::function<void()>& unanswered = [] {});
 
   // ---- checking ----
-  StatusOr<Tree> Look();
+  // How the folder differs from `expected`.
+  std::string Difference(model::Model* expected);
+  // Returns whether the operation under way has happened.
+  bool CheckWholeOrNothing();
   void CheckAfterRestart();
-  // The tree as it is must be one of these; says which.
-  const Tree* Match(const Tree& found, const Tree& before, const Tree* after);
-  static std::string Difference(const Tree& found, const Tree& expected);
   void RepeatAnsweredCalls();
   void CheckContents();
   void Lost(const std::string& what) EXCLUDES(mu_);
-
-  std::string NewPath() { return home_ + "/" + std::to_string(next_name_++); }
-  std::optional<std::string> Pick(
-      const std::function<bool(const std::string&, const Entry&)>& fits);
 
   const std::string home_;
   const std::string name_;
@@ -109,12 +91,15 @@ class LoadClient {
   const std::shared_ptr<FileSystem> files_;
   const std::atomic<int>* const lives_;
   RpcClient rpc_;
+  const std::unique_ptr<ClientProtocol> changes_;
+  const std::unique_ptr<ClientProtocol> reads_;
   Random random_;
+  model::Model model_;   // with the operation under way
+  model::Model before_;  // without it
+  model::RandomOperations operations_;
   int next_name_ = 0;
-  Tree tree_;                                    // as acknowledged
-  std::deque<Call> answered_;                    // at-most-once calls, newest last
-  std::deque<std::string> recent_;               // what was asked and answered
-  std::map<std::string, std::string> contents_;  // of files written with bytes
+  std::deque<Call> answered_;       // at-most-once calls that changed something, newest last
+  std::deque<std::string> recent_;  // what was asked
   LoadCounts counts_;
   std::atomic<bool> stopping_{false};
   std::atomic<int> checked_life_{0};

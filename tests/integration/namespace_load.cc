@@ -1,187 +1,257 @@
-// Creates, renames and deletes files and folders from several threads, remembers what was
-// acknowledged, and compares with what the NameNode says at the end. Exit code 1 on any difference.
+// Runs random operations on a NameNode and on the model (tests/model), and compares each answer and now
+// and then the whole tree. Each thread has a folder of its own below /load. Exit code 1 on a difference.
 //
-//   namespace_load --conf DIR --threads N --seconds S [--errors no]
+//   namespace_load --conf DIR [--mix NAME] [--threads N] [--seconds S] [--operations N] [--progress FILE]
 //
-// The NameNode may be killed meanwhile. An operation that ended in an error may or may not have
-// happened: both states are right for it; an acknowledged one has happened. With `--errors no`, where
-// another NameNode takes over, none may end in an error. Also prints the longest time that a thread has
-// waited for an acknowledgement.
+// It ends after that time, or when each thread has done so many operations. --progress gets the count
+// of the first thread. The NameNode may be killed meanwhile, if the configuration lets clients wait for
+// it. The mixes are described at MixNamed. TUSK_TEST_SEED repeats a run.
+#include <spdlog/spdlog.h>
+
 #include <algorithm>
 #include <cstdio>
-#include <cstdlib>
-#include <cstring>
+#include <deque>
+#include <fstream>
 #include <map>
-#include <optional>
-#include <string>
+#include <sstream>
 #include <thread>
-#include <vector>
 
 #include "client/file_system.h"
 #include "common/base/clock.h"
-#include "common/base/random.h"
 #include "common/config/configuration.h"
+#include "common/rpc/exceptions.h"
 #include "common/testing/slowdown.h"
+#include "common/testing/test_seed.h"
+#include "tests/model/perform.h"
+#include "tests/model/random_operations.h"
 
+namespace tusk::model {
 namespace {
 
-using tusk::FileSystem;
+constexpr size_t kShown = 30;  // operations before a difference
 
-enum class State { kAbsent, kFile, kDirectory, kUnknown };
+TimePoint Now() {
+  return Clock::Real()->Now();
+}
 
-// One thread's folder and what should be in it.
+// Returns whether `done` has come true in time.
+bool WaitUntil(const std::function<bool()>& done) {
+  const TimePoint deadline = Now() + std::chrono::seconds(30) * Slowdown();
+  while (!done()) {
+    if (Now() > deadline) return false;
+    std::this_thread::sleep_for(std::chrono::milliseconds(2));
+  }
+  return true;
+}
+
+// "names" is the superuser alone, who makes, moves and deletes empty files and folders. "all" needs the
+// groups of tests/lib/model.sh. Hadoop counts what snapshots hold in another way, so it gets "quotas"
+// without snapshots and "snapshots" without counts.
+Mix MixNamed(const std::string& name) {
+  if (name == "all") return {};
+  if (name == "snapshots")
+    return {.without = {Action::kSetQuota, Action::kCount}, .for_hadoop = true};
+  if (name == "quotas") {
+    return {.without = {Action::kAllowSnapshot, Action::kCreateSnapshot, Action::kRenameSnapshot,
+                        Action::kDeleteSnapshot, Action::kDiff},
+            .for_hadoop = true};
+  }
+  Mix names{.several_users = false, .with_bytes = false};
+  for (int number = 0; number <= static_cast<int>(Action::kDiff); ++number) {
+    names.without.insert(static_cast<Action>(number));
+  }
+  for (const Action action :
+       {Action::kMkdirs, Action::kCreate, Action::kRename2, Action::kDelete}) {
+    names.without.erase(action);
+  }
+  return names;
+}
+
+// What Hadoop's answer to `op` must share with the model's. It lists a snapshot with the number of entries
+// that its directory has today, and it has another idea of what is modified (docs/hdfs-features.md).
+std::string SharedWithHadoop(const Operation& op, const std::string& answer) {
+  std::istringstream lines(answer);
+  std::string shared;
+  for (std::string line; std::getline(lines, line);) {
+    if (op.action == Action::kList) line = line.substr(0, line.find(' '));
+    if (!line.starts_with('M')) shared += line + "\n";
+  }
+  return shared;
+}
+
 class Worker {
  public:
-  Worker(std::shared_ptr<FileSystem> fs, int number)
-      : fs_(std::move(fs)), home_("/load/" + std::to_string(number)), random_(number + 1) {}
-
-  void Run(double seconds) {
-    const auto deadline = tusk::Clock::Real()->Now() +
-                          std::chrono::milliseconds(static_cast<int64_t>(seconds * 1000));
-    while (tusk::Clock::Real()->Now() < deadline) {
-      switch (random_.Below(4)) {
-        case 0:
-          Create();
-          break;
-        case 1:
-          MakeFolder();
-          break;
-        case 2:
-          Rename();
-          break;
-        default:
-          Delete();
-      }
+  Worker(const Configuration& conf, int number, const Mix& mix, uint64_t seed)
+      : top_("/load/" + std::to_string(number)),
+        counts_(!mix.without.contains(Action::kCount)),
+        for_hadoop_(mix.for_hadoop),
+        block_size_(mix.with_bytes ? kBlockSize : 0),
+        random_(seed + static_cast<uint64_t>(number)),
+        model_(FileSystem::Connect(conf).value()->user()),
+        operations_(&model_, top_, mix, &random_) {
+    for (const char* user : {"", "alice", "bob", "carol"}) {
+      clients_[user] = FileSystem::Connect(conf, {.user = user}).value();
     }
   }
 
-  // How many paths differ from what was acknowledged.
-  int Verify() {
-    int wrong = 0;
-    for (const auto& [path, state] : expected_) {
-      const auto status = fs_->FindStatus(path);
-      if (!status.ok()) {
-        std::printf("%s: %s\n", path.c_str(), status.status().ToString().c_str());
-        ++wrong;
-        continue;
-      }
-      const State found = !status->has_value()        ? State::kAbsent
-                          : (*status)->is_directory() ? State::kDirectory
-                                                      : State::kFile;
-      if (state == State::kUnknown || state == found) continue;
-      std::printf("%s: expected %d, found %d\n", path.c_str(), static_cast<int>(state),
-                  static_cast<int>(found));
-      ++wrong;
+  // `goes_on` is told how many operations are done.
+  void Run(const std::function<bool(int64_t)>& goes_on) {
+    IgnoreError(Ask({.action = Action::kDelete, .path = top_, .flag = true}).status(),
+                "what an earlier run has left shows as a difference");
+    for (const Operation& op : operations_.Preparation()) Step(op);
+    longest_wait_ = {};
+    for (; difference_.empty() && goes_on(done_); ++done_) {
+      Step(operations_.Next());
+      if (done_ % 500 == 499) CompareAll();
     }
-    return wrong;
+    CompareAll();
+    if (difference_.empty()) return;
+    for (const std::string& line : recent_) std::printf("  %s\n", line.c_str());
+    std::printf("DIFFERENCE at operation %lld: %s\n", static_cast<long long>(done_),
+                difference_.c_str());
   }
 
-  tusk::Duration longest_wait() const { return longest_wait_; }
-  int64_t acknowledged() const { return acknowledged_; }
-  int64_t unknown() const { return unknown_; }
+  bool agreed() const { return difference_.empty(); }
+  int64_t done() const { return done_; }
+  Duration longest_wait() const { return longest_wait_; }
+  const std::map<std::string, int64_t>& refusals() const { return refusals_; }
 
  private:
-  std::string NewPath() { return home_ + "/" + std::to_string(next_++); }
+  void Step(const Operation& op) {
+    const Answer found = Ask(op);
+    difference_ = Difference(op, found, model_.Apply(op));
+    std::string outcome;
+    if (!found.ok()) ++refusals_[outcome = ExceptionClassOf(found.status())];
+    recent_.push_back(Describe(op) + " " + outcome);
+    if (recent_.size() > kShown) recent_.pop_front();
+    const bool removes = op.action == Action::kDelete || op.action == Action::kDeleteSnapshot ||
+                         op.action == Action::kRename2 || (op.action == Action::kCreate && op.flag);
+    if (counts_ && removes && found.ok() && difference_.empty()) WaitUntilFreed();
+  }
 
-  // A path in that state, if there is one.
-  std::optional<std::string> Pick(State state) {
-    std::vector<std::string> paths;
-    for (auto it = expected_.rbegin(); it != expected_.rend() && paths.size() < 50; ++it) {
-      if (it->second == state) paths.push_back(it->first);
+  // What a snapshot keeps of a deleted tree is found in the background, and counts only from then on.
+  void WaitUntilFreed() {
+    const Operation count{Action::kCount, top_};
+    WaitUntil(
+        [&] { return (difference_ = Difference(count, Ask(count), model_.Apply(count))).empty(); });
+  }
+
+  void CompareAll() {
+    if (!difference_.empty()) return;
+    std::vector reads{Action::kList, Action::kRead, Action::kGetAcl, Action::kGetXAttrs};
+    if (counts_) reads.push_back(Action::kCount);
+    difference_ = model_.Compare(top_, [this](const Operation& op) { return Ask(op); }, reads);
+  }
+
+  // A NameNode that has just started refuses in safe mode, before it does anything.
+  Answer Ask(const Operation& op) {
+    const TimePoint begin = Now();
+    Answer answer = UnknownError("not asked yet");
+    WaitUntil([&] {
+      answer = AskOnce(*clients_.at(op.user.name), op);
+      return answer.status().reason() != Reason::kSafeMode;
+    });
+    longest_wait_ = std::max(longest_wait_, Now() - begin);
+    if (for_hadoop_ && answer.ok()) return ForgiveHadoop(op, *answer);
+    return answer;
+  }
+
+  Answer ForgiveHadoop(const Operation& op, const std::string& found) {
+    const bool lists_snapshots = op.action == Action::kList && op.path.ends_with("/.snapshot");
+    if (!lists_snapshots && op.action != Action::kDiff) return found;
+    const std::string expected = model_.Apply(op).value_or("");
+    return SharedWithHadoop(op, found) == SharedWithHadoop(op, expected) ? expected : found;
+  }
+
+  Answer AskOnce(FileSystem& client, const Operation& op) {
+    if (op.action == Action::kRead) return client.ReadFile(op.path);
+    if (op.action == Action::kAppend) return WriteAndClose(client.Append(op.path), op);
+    if (op.action == Action::kCreate) {
+      const CreateOptions options{.overwrite = op.flag,
+                                  .replication = static_cast<int32_t>(op.number),
+                                  .block_size = block_size_,
+                                  .permission = {op.mode}};
+      return WriteAndClose(client.Create(op.path, options), op);
     }
-    if (paths.empty()) return std::nullopt;
-    return paths[random_.Below(paths.size())];
+    Answer answer = Perform(*client.protocol(), op);
+    if (op.action != Action::kTruncate || answer.value_or("") != "false") return answer;
+    return AnswerText(WaitUntil([&] { return superuser().IsFileClosed(op.path).value_or(false); }));
   }
 
-  void Expect(const tusk::Status& outcome, const std::string& path, State state) {
-    ++(outcome.ok() ? acknowledged_ : unknown_);
-    if (!outcome.ok()) std::printf("%s: %s\n", path.c_str(), outcome.ToString().c_str());
-    const tusk::TimePoint now = tusk::Clock::Real()->Now();
-    if (acknowledged_ > 1) longest_wait_ = std::max(longest_wait_, now - last_outcome_);
-    last_outcome_ = now;
-    expected_[path] = outcome.ok() ? state : State::kUnknown;
+  // A writer that meets a quota leaves its file open.
+  Answer WriteAndClose(StatusOr<std::unique_ptr<FileWriter>> writer, const Operation& op) {
+    RETURN_IF_ERROR(writer.status());
+    Status written = (*writer)->Write(op.text);
+    if (written.ok()) written = (*writer)->Close();
+    if (written.ok()) return AnswerText(true);
+    (*writer)->Abort();
+    WaitUntil([&] { return superuser().RecoverLease(op.path, "tidying").value_or(false); });
+    return written;
   }
 
-  void Create() {
-    const std::string path = NewPath();
-    Expect(fs_->WriteFile(path, ""), path, State::kFile);
-  }
-  void MakeFolder() {
-    const std::string path = NewPath();
-    Expect(fs_->Mkdirs(path), path, State::kDirectory);
-  }
-  void Rename() {
-    const auto from = Pick(State::kFile);
-    if (!from.has_value()) return;
-    const std::string to = NewPath();
-    const tusk::Status outcome = fs_->Rename2(*from, to);
-    Expect(outcome, to, State::kFile);
-    expected_[*from] = outcome.ok() ? State::kAbsent : State::kUnknown;
-  }
-  void Delete() {
-    const auto path = Pick(random_.OneIn(2) ? State::kFile : State::kDirectory);
-    if (!path.has_value()) return;
-    const auto deleted = fs_->Delete(*path, true);
-    Expect(deleted.ok() ? tusk::Status::Ok() : deleted.status(), *path, State::kAbsent);
-  }
+  ClientProtocol& superuser() { return *clients_.at("")->protocol(); }
 
-  const std::shared_ptr<FileSystem> fs_;
-  const std::string home_;
-  tusk::Random random_;
-  int next_ = 0;
-  int64_t acknowledged_ = 0;
-  int64_t unknown_ = 0;
-  tusk::TimePoint last_outcome_;
-  tusk::Duration longest_wait_{0};
-  std::map<std::string, State> expected_;
+  const std::string top_;
+  const bool counts_;
+  const bool for_hadoop_;
+  const int64_t block_size_;
+  Random random_;
+  Model model_;
+  RandomOperations operations_;
+  std::map<std::string, std::shared_ptr<FileSystem>> clients_;  // by user
+  int64_t done_ = 0;
+  Duration longest_wait_{0};
+  std::map<std::string, int64_t> refusals_;  // by exception class
+  std::deque<std::string> recent_;
+  std::string difference_;
 };
 
+int Main(std::map<std::string, std::string> options) {
+  options.merge(std::map<std::string, std::string>{{"--mix", "names"},
+                                                   {"--threads", "1"},
+                                                   {"--seconds", "86400"},
+                                                   {"--operations", "1000000000"}});
+  spdlog::set_level(spdlog::level::err);  // Each call that is tried again would be logged.
+  const Configuration conf = Configuration::Load(options["--conf"]).value();
+  const uint64_t seed = TestSeed();
+  std::deque<Worker> workers;
+  for (int i = 0; i < std::stoi(options["--threads"]); ++i) {
+    workers.emplace_back(conf, i, MixNamed(options["--mix"]), seed);
+  }
+  const TimePoint end = Now() + std::chrono::milliseconds(
+                                    static_cast<int64_t>(1000 * std::stod(options["--seconds"])));
+  const int64_t operations = std::stoll(options["--operations"]);
+  std::vector<std::thread> threads;
+  for (Worker& worker : workers) {
+    threads.emplace_back([&, progress = threads.empty() ? options["--progress"] : ""] {
+      worker.Run([&](int64_t done) {
+        if (!progress.empty() && done % 10 == 0)
+          std::ofstream(progress, std::ios::app) << done << "\n";
+        return done < operations && Now() < end;
+      });
+    });
+  }
+  for (std::thread& thread : threads) thread.join();
+  int64_t done = 0;
+  Duration longest_wait{0};
+  for (const Worker& worker : workers) {
+    done += worker.done();
+    longest_wait = std::max(longest_wait, worker.longest_wait());
+  }
+  for (const auto& [exception, count] : workers.front().refusals()) {
+    std::printf("%8lld %s\n", static_cast<long long>(count), exception.c_str());
+  }
+  std::printf("%lld operations acknowledged, longest wait %lld ms\n", static_cast<long long>(done),
+              static_cast<long long>(ToMillis(longest_wait)));
+  const int64_t enough = Slowdown() == 1 ? 100 : 0;
+  return std::ranges::all_of(workers, &Worker::agreed) && done > enough ? 0 : 1;
+}
+
 }  // namespace
+}  // namespace tusk::model
 
 int main(int argc, char** argv) {
-  std::string conf;
-  int threads = 4;
-  double seconds = 5;
-  bool errors_allowed = true;
-  for (int i = 1; i + 1 < argc; i += 2) {
-    if (std::strcmp(argv[i], "--conf") == 0) conf = argv[i + 1];
-    if (std::strcmp(argv[i], "--threads") == 0) threads = std::atoi(argv[i + 1]);
-    if (std::strcmp(argv[i], "--seconds") == 0) seconds = std::atof(argv[i + 1]);
-    if (std::strcmp(argv[i], "--errors") == 0) errors_allowed = std::strcmp(argv[i + 1], "no") != 0;
-  }
-  const auto configuration = tusk::Configuration::Load(conf);
-  if (!configuration.ok()) {
-    std::printf("%s\n", configuration.status().ToString().c_str());
-    return 2;
-  }
-  std::vector<Worker> workers;
-  for (int i = 0; i < threads; ++i) {
-    auto fs = FileSystem::Connect(*configuration);
-    if (!fs.ok()) {
-      std::printf("%s\n", fs.status().ToString().c_str());
-      return 2;
-    }
-    workers.emplace_back(*fs, i);
-  }
-  std::vector<std::thread> running;
-  for (Worker& worker : workers) running.emplace_back([&worker, seconds] { worker.Run(seconds); });
-  for (std::thread& thread : running) thread.join();
-  int wrong = 0;
-  int64_t acknowledged = 0;
-  int64_t unknown = 0;
-  tusk::Duration longest_wait{0};
-  for (Worker& worker : workers) {
-    longest_wait = std::max(longest_wait, worker.longest_wait());
-    wrong += worker.Verify();
-    acknowledged += worker.acknowledged();
-    unknown += worker.unknown();
-  }
-  std::printf(
-      "%lld operations acknowledged, %lld ended in an error, %d paths are wrong, longest wait %lld "
-      "ms\n",
-      static_cast<long long>(acknowledged), static_cast<long long>(unknown), wrong,
-      static_cast<long long>(tusk::ToMillis(longest_wait)));
-  const int64_t enough = tusk::Slowdown() == 1 ? 100 : 0;
-  if (!errors_allowed && unknown > 0) return 1;
-  return wrong == 0 && acknowledged > enough ? 0 : 1;
+  std::map<std::string, std::string> options;
+  for (int i = 1; i + 1 < argc; i += 2) options[argv[i]] = argv[i + 1];
+  return tusk::model::Main(std::move(options));
 }

@@ -1,0 +1,165 @@
+// The model beside a NameNode's core in this process, with a played DataNode and power losses. Here
+// the test can also see that no inode or block is lost or left over.
+#include <gtest/gtest.h>
+
+#include <cstdlib>
+#include <map>
+
+#include "namenode/namesystem/testing/namesystem_fixture.h"
+#include "tests/model/core_calls.h"
+#include "tests/model/random_operations.h"
+
+namespace tusk::namenode {
+namespace {
+
+using model::Action;
+using model::Answer;
+using model::Operation;
+
+class NamesystemModelTest : public NamesystemTest {
+ protected:
+  struct Replica {
+    Block block;
+    std::string bytes;
+  };
+
+  void Store(const Block& block, std::string bytes) {
+    replicas_[block.id] = {block, std::move(bytes)};
+    Received("dn", block);
+  }
+
+  // `last` is the file's last block. It has locations if it was opened for more bytes.
+  Answer WriteAndClose(const Operation& op, std::optional<LocatedBlock> last) {
+    Status written;
+    std::optional<ExtendedBlock> block;
+    if (last.has_value()) block = last->block;
+    if (last.has_value() && !last->locations.empty()) {
+      block = ops::UpdateBlockForPipeline(*ns_, Super(), last->block, "c1").value().block;
+      RETURN_IF_ERROR(ops::UpdatePipeline(*ns_, Super(), "c1", last->block, *block,
+                                          {last->locations[0].id}, {"DS-dn"}));
+    } else if (!op.text.empty()) {
+      const StatusOr<LocatedBlock> added = AddBlock(op.path, "c1", block).value();
+      written = added.status();
+      if (added.ok()) block = added->block;
+    }
+    if (written.ok() && !op.text.empty()) {
+      const std::string bytes = replicas_[block->block.id].bytes + op.text;
+      block->block.num_bytes = std::ssize(bytes);
+      Store(block->block, bytes);
+    }
+    if (written.ok()) {
+      EXPECT_TRUE(Complete(op.path, block)->value().value_or(false));
+    } else {
+      EXPECT_TRUE(ops::RecoverLease(*ns_, Super(), op.path, "c2").value_or(false));
+    }
+    return model::Answered(written);
+  }
+
+  // Plays the DataNode that a recovery tells to cut its replica.
+  Answer FinishTruncate(const Operation& op) {
+    Settle();
+    for (const auto& [uuid, command] : std::exchange(sent_, {})) {
+      const auto* recover = std::get_if<RecoverBlock>(&command.work);
+      if (recover == nullptr) continue;
+      const Block cut{recover->block.block.id, recover->recovery_id, recover->truncate_to};
+      Store(cut, replicas_.at(cut.id).bytes.substr(0, static_cast<size_t>(cut.num_bytes)));
+      Synchronized("dn", {.block = recover->block.block,
+                          .new_generation_stamp = recover->recovery_id,
+                          .new_length = recover->truncate_to,
+                          .datanode_uuids = {"dn"},
+                          .storage_uuids = {"DS-dn"}});
+    }
+    return model::Answered(ops::IsFileClosed(*ns_, Super(), op.path));
+  }
+
+  Answer Read(const Caller& caller, const std::string& path) {
+    ASSIGN_OR_RETURN(const LocatedBlocks all,
+                     ops::GetBlockLocations(*ns_, caller, path, 0, INT64_MAX));
+    std::string bytes;
+    for (const LocatedBlock& located : all.blocks) {
+      const Block& block = located.block.block;
+      const Replica& replica = replicas_.at(block.id);
+      EXPECT_EQ(block.generation_stamp, replica.block.generation_stamp) << path;
+      EXPECT_EQ(blocks_->Get(block.id).value(), replica.block) << path;
+      bytes += replica.bytes.substr(0, static_cast<size_t>(block.num_bytes));
+    }
+    return bytes;
+  }
+
+  Answer Perform(const Operation& op) {
+    const Caller caller = op.user.name.empty() ? Super() : As(op.user.name, op.user.groups);
+    if (op.action == Action::kRead) return Read(caller, op.path);
+    if (op.action == Action::kCreate) {
+      RETURN_IF_ERROR(ops::Create(*ns_, caller, model::CreateArgsOf(op, "c1")).status());
+      return WriteAndClose(op, std::nullopt);
+    }
+    if (op.action == Action::kAppend) {
+      ASSIGN_OR_RETURN(AppendResult opened, ops::Append(*ns_, caller, op.path, "c1", 0));
+      if (!opened.last_block.has_value()) {
+        opened.last_block = ops::GetBlockLocations(*ns_, Super(), op.path, 0, 1)->last_block;
+        if (opened.last_block.has_value()) opened.last_block->locations.clear();
+      }
+      return WriteAndClose(op, opened.last_block);
+    }
+    const Answer answer = model::PerformOnCore(*ns_, caller, op);
+    const bool is_cutting = op.action == Action::kTruncate && answer.value_or("") == "false";
+    return is_cutting ? FinishTruncate(op) : answer;
+  }
+
+  // What was deleted is freed in the background, and until then quotas may not count it rightly.
+  std::string Step(const Operation& op) {
+    sent_.clear();
+    const Answer found = Perform(op);
+    Settle();
+    return model::Difference(op, found, model_.Apply(op));
+  }
+
+  void CompareAll() {
+    ASSERT_EQ(model_.Compare("/top", [this](const Operation& op) { return Perform(op); },
+                             {Action::kList, Action::kRead, Action::kCount, Action::kGetAcl,
+                              Action::kGetXAttrs}),
+              "");
+    const ContentSummary all = model_.Count("");
+    EXPECT_EQ(ns_->Counts().inodes, all.file_count + all.directory_count);
+    EXPECT_EQ(ns_->Counts().blocks, std::ssize(model_.Blocks()));
+    EXPECT_EQ(blocks_->GetTotals().blocks, std::ssize(model_.Blocks()));
+  }
+
+  void LosePowerAndStart() {
+    Restart();
+    Settle();
+    std::erase_if(replicas_, [this](const auto& one) { return !blocks_->Get(one.first).ok(); });
+    std::vector<ReportedReplica> report;
+    report.reserve(replicas_.size());
+    for (const auto& [id, replica] : replicas_) report.push_back({.block = replica.block});
+    AddDatanode("dn", report);
+  }
+
+  Random random_{TestSeed()};
+  model::Model model_{"hdfs"};
+  std::map<BlockId, Replica> replicas_;
+};
+
+TEST_F(NamesystemModelTest, RandomOperationsGetTheAnswersOfTheModel) {
+  options_.list_limit = 2;
+  clock_.Advance(std::chrono::milliseconds(model::kFirstClockTime));
+  Start();
+  ns_->log().RaiseFeatureLevel(kFeatureLevel);
+  AddDatanode("dn");
+  model::RandomOperations operations(&model_, "/top", {}, &random_);
+  for (const Operation& op : operations.Preparation()) ASSERT_EQ(Step(op), "");
+  const int steps = std::getenv("TUSK_DEEP") == nullptr ? 50'000 : 1'000'000;
+  for (int step = 0; step < steps && !HasFailure(); ++step) {
+    SCOPED_TRACE(step);
+    ASSERT_EQ(Step(operations.Next()), "");
+    if (random_.OneIn(100)) {
+      ns_->checkpoints().SaveNamespace([](const StatusOr<Image*>& image) { EXPECT_OK(image); });
+    } else if (random_.OneIn(300)) {
+      LosePowerAndStart();
+    }
+    if (random_.OneIn(100)) CompareAll();
+  }
+}
+
+}  // namespace
+}  // namespace tusk::namenode
