@@ -5,5 +5,6 @@ tusk_test(sim_test
                open_files_sim_test.cc sim_open_files.cc
           DEPS ${planted_libraries}
                datanode_link datanode_recovery namenode_ha namenode_journal namenode_namesystem namenode_blocks common_kv common_testing
+               test_model
           LABELS unit TIMEOUT 1500)
 target_compile_definitions(sim_test PRIVATE TUSK_PLANTED_BUGS)

@@ -3,14 +3,18 @@
 #include <memory>
 #include <utility>
 
+#include "tests/model/core_calls.h"
+
 namespace tusk::sim {
 
+using model::Action;
+using model::Operation;
 using namenode::Caller;
 using namenode::Namesystem;
 using std::chrono::milliseconds;
 
 constexpr Duration kAnswerLimit = std::chrono::seconds(2);
-constexpr int64_t kLength = 100;
+constexpr int64_t kLength = 100;  // of each block; a truncate cuts between two of them
 
 SimClient::SimClient(World* world, int node, Surroundings surroundings)
     : world_(world),
@@ -18,18 +22,16 @@ SimClient::SimClient(World* world, int node, Surroundings surroundings)
       name_("c" + std::to_string(node)),
       home_("/" + name_),
       client_id_("client-" + name_ + std::string(9 - name_.size(), '-')),
-      around_(std::move(surroundings)) {}
+      around_(std::move(surroundings)),
+      operations_(
+          &model_, home_,
+          {.without = {Action::kAppend, Action::kRead}, .with_bytes = false, .unit = kLength},
+          &world->random()) {}
 
 void SimClient::Start() {
   idle_ = false;
-  tree_[home_] = {.directory = true};
-  Ask(
-      "mkdir " + home_,
-      [home = home_](const Caller& caller, Namesystem* ns,
-                     const std::function<void(SimAnswer)>& done) {
-        done({.status = namenode::ops::Mkdirs(*ns, caller, home, {0755}, true).status()});
-      },
-      Expect("mkdir " + home_, [this](const SimAnswer&) { Next(); }));
+  const std::vector<Operation> first = operations_.Preparation();
+  Do(first[0], [this, first] { Do(first[1], [this] { Next(); }); });
 }
 
 void SimClient::Resume() {
@@ -39,8 +41,9 @@ void SimClient::Resume() {
 
 // ---- calls -------------------------------------------------------------------------------------
 
-void SimClient::Ask(const std::string& /*what*/, const Call& call, Done done) {
-  Caller caller{.user = {.name = "hdfs"}, .host = "10.0.0." + std::to_string(node_)};
+void SimClient::Ask(const Call& call, const Done& done, const User& user) {
+  Caller caller{.user = user.name.empty() ? User{.name = "hdfs"} : user,
+                .host = "10.0.0." + std::to_string(node_)};
   caller.client_id = client_id_;
   caller.call_id = ++calls_;
   retry_count_ = 0;
@@ -71,7 +74,9 @@ void SimClient::Try(const SimCall& call, const Done& done) {
       world_->Send(namenode->node(), node_, [this, attempt, call, done, answer] {
         if (attempt != attempt_) return;
         const Reason reason = answer.status.reason();
-        if (reason == Reason::kStandby || reason == Reason::kSafeMode ||
+        // New edits wait until the active has heard that the other NameNode can read them.
+        const bool too_early = answer.status.message().ends_with("upgrade them all");
+        if (too_early || reason == Reason::kStandby || reason == Reason::kSafeMode ||
             reason == Reason::kRetriable) {
           return GoOnElsewhere(call, done);
         }
@@ -92,16 +97,6 @@ void SimClient::GoOnElsewhere(const SimCall& call, const Done& done) {
   });
 }
 
-SimClient::Done SimClient::Expect(const std::string& what,
-                                  std::function<void(const SimAnswer&)> then) {
-  return [this, what, then = std::move(then)](const SimAnswer& answer) {
-    if (!answer.status.ok()) {
-      around_.violated(name_ + ": " + what + " should work: " + answer.status.ToString());
-    }
-    then(answer);
-  };
-}
-
 // ---- operations --------------------------------------------------------------------------------
 
 void SimClient::Next() {
@@ -110,161 +105,94 @@ void SimClient::Next() {
     return;
   }
   world_->After(node_, world_->Between(Duration(0), milliseconds(40)), [this] {
-    switch (world_->random().Below(8)) {
-      case 0:
-        return MakeFolder();
-      case 1:
-      case 2:
-        return WriteFile(NewPath());
-      case 3:
-        return WriteOutput();
-      case 4:
-        return Rename();
-      case 5:
-        return tree_.size() > 1 ? Delete(AnyPath()) : Look();
-      case 6:
-        return world_->random().OneIn(4) ? ChangeReplication() : Look();
-      default:
-        return Look();
-    }
+    if (world_->random().OneIn(8)) return WriteOutput();
+    const Operation op = operations_.Next();
+    if (op.action == Action::kCreate) return WriteFile(op);
+    if (op.action == Action::kSetReplication) return ChangeReplication(op);
+    Do(op, [this] { Next(); });
   });
 }
 
-std::string SimClient::AnyPath() {
-  auto entry = std::next(tree_.begin());  // never the folder itself
-  std::advance(entry, world_->random().Below(tree_.size() - 1));
-  return entry->first;
+// Blocks may go as soon as the call is sent, so the model is asked first.
+model::Answer SimClient::Predict(const Operation& op) {
+  model::Answer expected = model_.Apply(op);
+  if (!expected.ok() || op.action >= Action::kGetStatus) return expected;
+  const std::set<int64_t> left = model_.Blocks();
+  std::erase_if(held_, [&](const auto& held) {
+    if (!left.contains(held.first)) around_.gives_up(held.second);
+    return !left.contains(held.first);
+  });
+  return expected;
 }
 
-void SimClient::MakeFolder() {
-  const std::string path = NewPath();
-  Ask(
-      "mkdir",
-      [path](const Caller& caller, Namesystem* ns, const std::function<void(SimAnswer)>& done) {
-        done({.status = namenode::ops::Mkdirs(*ns, caller, path, {0755}, true).status()});
-      },
-      Expect("mkdir " + path, [this, path](const SimAnswer&) {
-        tree_[path] = {.directory = true};
-        Next();
-      }));
+void SimClient::Compare(const Operation& op, const SimAnswer& answer,
+                        const model::Answer& expected) {
+  const std::string difference = model::Difference(
+      op, answer.status.ok() ? model::Answer(answer.text) : answer.status, expected);
+  if (!difference.empty()) around_.violated(name_ + ": " + difference);
 }
 
-void SimClient::Rename() {
-  if (tree_.size() < 2) return Look();
-  const std::string from = AnyPath();
-  const std::string to = NewPath();
+void SimClient::Do(const Operation& op, const std::function<void()>& then) {
   Ask(
-      "rename",
-      [from, to](const Caller& caller, Namesystem* ns, const std::function<void(SimAnswer)>& done) {
-        done({.status = namenode::ops::Rename2(*ns, caller, from, to, /*overwrite=*/false,
-                                               /*to_trash=*/false)});
+      [op](const Caller& caller, Namesystem* ns, const std::function<void(SimAnswer)>& done) {
+        const model::Answer answer = model::PerformOnCore(*ns, caller, op);
+        done({.status = answer.status(), .text = answer.value_or("")});
       },
-      Expect("rename " + from + " " + to, [this, from, to](const SimAnswer&) {
-        tree_[to] = std::move(tree_[from]);
-        tree_.erase(from);
-        gone_.push_back(from);
-        Next();
-      }));
+      [this, op, then, expected = Predict(op)](const SimAnswer& answer) {
+        Compare(op, answer, expected);
+        then();
+      },
+      op.user);
 }
 
 void SimClient::Delete(const std::string& path) {
-  for (const Block& block : tree_[path].blocks) around_.gives_up(block);
-  Ask(
-      "delete",
-      [path](const Caller& caller, Namesystem* ns, const std::function<void(SimAnswer)>& done) {
-        const auto deleted = namenode::ops::Delete(*ns, caller, path, true);
-        done({.status = deleted.status(), .done = deleted.value_or(false)});
-      },
-      Expect("delete " + path, [this, path](const SimAnswer& answer) {
-        if (!answer.done) around_.violated(name_ + ": " + path + " was not there to be deleted");
-        tree_.erase(path);
-        gone_.push_back(path);
-        Next();
-      }));
+  Do({Action::kDelete, path}, [this] { Next(); });
 }
 
-void SimClient::Look() {
-  const bool missing = !gone_.empty() && world_->random().OneIn(3);
-  if (!missing && tree_.size() < 2) return MakeFolder();
-  const std::string path = missing ? gone_[world_->random().Below(gone_.size())] : AnyPath();
-  Ask(
-      "look",
-      [path](const Caller& caller, Namesystem* ns, const std::function<void(SimAnswer)>& done) {
-        auto found = namenode::ops::GetFileInfo(*ns, caller, path);
-        done({.status = found.status(), .found = found.ok() ? *found : std::nullopt});
-      },
-      Expect("look at " + path, [this, path](const SimAnswer& answer) {
-        const auto expected = tree_.find(path);
-        if (answer.found.has_value() != (expected != tree_.end())) {
-          around_.violated(name_ + ": " + path +
-                           (answer.found.has_value() ? " is back" : " is lost"));
-        } else if (answer.found.has_value() && !answer.found->is_directory() &&
-                   answer.found->length !=
-                       kLength * static_cast<int64_t>(expected->second.blocks.size())) {
-          around_.violated(name_ + ": " + path + " has " + std::to_string(answer.found->length) +
-                           " bytes");
-        }
-        Next();
-      }));
+// Up and down again, so that there is a replica too many.
+void SimClient::ChangeReplication(Operation op) {
+  op.number = 3;
+  Do(op, [this, op]() mutable {
+    op.number = 2;
+    world_->After(node_, milliseconds(50), [this, op] { Do(op, [this] { Next(); }); });
+  });
 }
 
 // ---- files -------------------------------------------------------------------------------------
 
 // As a job does. The deletion finds nothing and logs nothing, so no retry cache knows of it.
 void SimClient::WriteOutput() {
-  const std::string path = NewPath();
-  Ask(
-      "delete",
-      [path](const Caller& caller, Namesystem* ns, const std::function<void(SimAnswer)>& done) {
-        done({.status = namenode::ops::Delete(*ns, caller, path, true).status()});
-      },
-      Expect("delete " + path, [this, path](const SimAnswer&) { WriteFile(path); }));
+  const std::string path = home_ + "/" + std::to_string(++outputs_);
+  Do({Action::kDelete, path}, [this, path] { WriteFile({Action::kCreate, path}); });
 }
 
-void SimClient::WriteFile(const std::string& path) {
+void SimClient::WriteFile(Operation op) {
+  op.number = 2;
   Ask(
-      "create",
-      [path, client = name_](const Caller& caller, Namesystem* ns,
-                             const std::function<void(SimAnswer)>& done) {
-        CreateArgs args;
-        args.path = path;
-        args.client_name = client;
-        args.masked = {0644};
-        args.replication = 2;
-        args.block_size = 1024;
-        done({.status = namenode::ops::Create(*ns, caller, args).status()});
+      [args = model::CreateArgsOf(op, name_)](const Caller& caller, Namesystem* ns,
+                                              const std::function<void(SimAnswer)>& done) {
+        done({.status = namenode::ops::Create(*ns, caller, args).status(), .text = "true"});
       },
-      Expect("create " + path, [this, path](const SimAnswer&) {
-        tree_[path] = {};
-        AddBlock(path);
-      }));
-}
-
-// Up and down again, so that there is a replica too many.
-void SimClient::ChangeReplication() {
-  if (tree_.size() < 2) return Look();
-  const auto set = [this, path = AnyPath()](int32_t replication,
-                                            const std::function<void()>& next) {
-    Ask(
-        "setrep",
-        [path, replication](const Caller& caller, Namesystem* ns,
-                            const std::function<void(SimAnswer)>& done) {
-          done({.status = namenode::ops::SetReplication(*ns, caller, path, replication).status()});
-        },
-        Expect("setrep " + path,
-               [this, next](const SimAnswer&) { world_->After(node_, milliseconds(50), next); }));
-  };
-  set(3, [this, set] { set(2, [this] { Next(); }); });
+      [this, op, expected = Predict(op)](const SimAnswer& answer) {
+        Compare(op, answer, expected);
+        answer.status.ok() && expected.ok() ? AddBlock(op.path) : Next();
+      },
+      op.user);
 }
 
 void SimClient::AddBlock(const std::string& path) {
   const auto located = [this, path](const SimAnswer& answer) {
-    // Without a DataNode that could take it there is no file.
-    if (!answer.status.ok() || !answer.block.has_value()) return Delete(path);
+    const Operation write{
+        .action = Action::kAppend, .path = path, .text = std::string(kLength, 'x')};
+    const model::Answer expected = model_.Apply(write);
+    if (answer.status.ok() || answer.status.reason() == Reason::kDsQuotaExceeded) {
+      Compare(write, {.status = answer.status, .text = "true"}, expected);
+    }
+    // Without room, or without a DataNode that could take it, there is no file.
+    if (!answer.block.has_value() || !expected.ok()) return Delete(path);
     WriteBlock(path, *answer.block);
   };
   Ask(
-      "addBlock",
       [path, client = name_](const Caller& caller, Namesystem* ns,
                              const std::function<void(SimAnswer)>& done) {
         AddBlockArgs args;
@@ -300,7 +228,6 @@ void SimClient::WriteBlock(const std::string& path, const LocatedBlock& located)
 
 void SimClient::Complete(const std::string& path, const ExtendedBlock& block) {
   Ask(
-      "complete",
       [path, block, client = name_](const Caller& caller, Namesystem* ns,
                                     const std::function<void(SimAnswer)>& done) {
         namenode::ops::Complete(
@@ -311,16 +238,20 @@ void SimClient::Complete(const std::string& path, const ExtendedBlock& block) {
                    done({.status = closed.status(), .done = closed.value_or(false)});
                  }});
       },
-      Expect("complete " + path, [this, path, block](const SimAnswer& answer) {
-        if (!answer.status.ok()) return Next();
+      [this, path, block](const SimAnswer& answer) {
+        if (!answer.status.ok()) {
+          around_.violated(name_ + ": complete " + path +
+                           " should work: " + answer.status.ToString());
+          return Next();
+        }
         if (!answer.done) {  // its replicas are not reported yet
           world_->After(node_, milliseconds(200), [this, path, block] { Complete(path, block); });
           return;
         }
-        tree_[path].blocks = {block.block};
+        held_[model_.Find(path)->blocks.front().id] = block.block;
         around_.holds(block.block);
         Next();
-      }));
+      });
 }
 
 }  // namespace tusk::sim

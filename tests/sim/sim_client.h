@@ -1,6 +1,6 @@
-// A client of the pair. It makes, moves and deletes what is in its own folder, one call after the
-// other, so it knows what should be there after each answer; it gives up a call that takes too long, and
-// asks again, elsewhere, until it has an answer.
+// A client of the pair. It does random operations in its own folder, one after the other, and compares
+// each answer with the model's; it gives up a call that takes too long, and asks again, elsewhere, until
+// it has an answer.
 #pragma once
 
 #include <cstdint>
@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/model/random_operations.h"
 #include "tests/sim/sim_datanode.h"
 #include "tests/sim/sim_namenode.h"
 #include "tests/sim/world.h"
@@ -21,7 +22,7 @@ class SimClient {
     std::vector<SimNamenode*> namenodes;
     const std::map<std::string, SimDatanode*>* datanodes = nullptr;
     std::function<void(const std::string&)> violated;
-    // A closed file holds the block, until before its deletion is asked for.
+    // A closed file or a snapshot holds the block, until before its deletion is asked for.
     std::function<void(const Block&)> holds;
     std::function<void(const Block&)> gives_up;
   };
@@ -36,33 +37,25 @@ class SimClient {
   int64_t given_up() const { return given_up_; }
 
  private:
-  struct Entry {
-    bool directory = false;
-    std::vector<Block> blocks;
-  };
   using Done = std::function<void(const SimAnswer&)>;
   using Call = std::function<void(const namenode::Caller&, namenode::Namesystem*,
                                   std::function<void(SimAnswer)>)>;
 
   void Next();
-  void Ask(const std::string& what, const Call& call, Done done);
+  void Ask(const Call& call, const Done& done, const User& user = {});
   void Try(const SimCall& call, const Done& done);
   void GoOnElsewhere(const SimCall& call, const Done& done);
-  // Expects Ok, and goes on.
-  Done Expect(const std::string& what, std::function<void(const SimAnswer&)> then);
 
-  void MakeFolder();
+  model::Answer Predict(const model::Operation& op);
+  void Compare(const model::Operation& op, const SimAnswer& answer, const model::Answer& expected);
+  void Do(const model::Operation& op, const std::function<void()>& then);
+  void Delete(const std::string& path);
   void WriteOutput();
-  void WriteFile(const std::string& path);
+  void ChangeReplication(model::Operation op);
+  void WriteFile(model::Operation op);
   void AddBlock(const std::string& path);
   void WriteBlock(const std::string& path, const LocatedBlock& located);
   void Complete(const std::string& path, const ExtendedBlock& block);
-  void Rename();
-  void ChangeReplication();
-  void Delete(const std::string& path);
-  void Look();
-  std::string NewPath() { return home_ + "/" + std::to_string(++names_); }
-  std::string AnyPath();
 
   World* const world_;
   const int node_;
@@ -74,13 +67,14 @@ class SimClient {
   int attempt_ = 0;  // late answers to earlier ones are dropped
   int32_t calls_ = 0;
   int32_t retry_count_ = 0;  // of the next copy of the call under way
-  int names_ = 0;
+  int outputs_ = 0;
   int64_t answers_ = 0;
   int64_t given_up_ = 0;
   bool stopping_ = false;
   bool idle_ = true;
-  std::map<std::string, Entry> tree_;
-  std::vector<std::string> gone_;  // paths that must not be there
+  model::Model model_{"hdfs"};
+  model::RandomOperations operations_;
+  std::map<int64_t, Block> held_;  // by the model's ids
 };
 
 }  // namespace tusk::sim

@@ -31,6 +31,7 @@ struct SimAnswer {
   bool done = false;                  // of delete and complete
   std::optional<LocatedBlock> block;  // of addBlock
   std::optional<FileStatus> found;    // of a look at a path
+  std::string text;                   // of an operation of the model
 };
 using SimCall = std::function<void(namenode::Namesystem*, std::function<void(SimAnswer)>)>;
 
