@@ -1,7 +1,7 @@
 tusk_test(namenode_power_loss_test
           SRCS namenode_power_loss_test.cc namenode_scenario.cc namenode_trial.cc
                namesystem_test_peer.cc
-          DEPS planted_namenode_namesystem namenode_namesystem common_testing LABELS unit TIMEOUT 600)
+          DEPS planted_namenode_namesystem namenode_namesystem test_model common_testing LABELS unit TIMEOUT 600)
 # A sanitizer makes each stop many times as slow, and finds in every seventh what it finds.
 if(TUSK_SANITIZE)
   set(deep_ways 1)

@@ -6,6 +6,7 @@ namespace tusk::namenode {
 namespace {
 
 using Kind = Step::Kind;
+using model::Action;
 
 constexpr int kRounds = 18;
 
@@ -17,6 +18,9 @@ class Script {
   // A step of whoever writes `file`.
   void Write(Kind kind, int file, std::string path, int64_t number = 0) {
     steps_.push_back({kind, std::move(path), {}, number, file});
+  }
+  void Do(const model::Operation& op, int file = -1) {
+    steps_.push_back({Kind::kOperation, op.path, op.target, 0, file, op});
   }
   std::vector<Step> Take() { return std::move(steps_); }
 
@@ -50,6 +54,35 @@ std::string DeepPath(std::string path) {
   return path;
 }
 
+// Each time one more snapshot is taken, what it sees is changed in every way, and an older one goes.
+void ChangeProject(Script* script, int round) {
+  const std::string top = "/project";
+  const std::string folder = top + "/" + std::to_string(round);
+  const std::string whole = folder + "/whole";
+  const int file = 10 * round + 5;
+  const XAttr attribute{.name = "round", .value = std::to_string(round)};
+  script->Add(Kind::kMkdirs, folder);
+  script->Do({.action = Action::kChangeAcl,
+              .path = folder,
+              .acl = {{AclScope::kDefault, AclType::kUser, "bob", 6}}});
+  script->Do({.action = Action::kSetQuota, .path = folder, .number = 10, .space = 100'000});
+  WriteFile(script, file, whole, /*two_blocks=*/true);
+  WriteFile(script, file + 1, folder + "/end", /*two_blocks=*/true);
+  script->Do({.action = Action::kConcat, .path = whole, .target = folder + "/end"}, file + 1);
+  script->Do({.action = Action::kTruncate, .path = whole, .number = 250}, file);
+  script->Write(Kind::kCut, file, whole);
+  script->Do(
+      {.action = Action::kSetXAttr, .path = whole, .number = kXAttrCreate, .xattr = attribute});
+  if (round == 0) script->Do({.action = Action::kAllowSnapshot, .path = top, .flag = true});
+  script->Do({.action = Action::kCreateSnapshot, .path = top, .text = "new"});
+  script->Do({.action = Action::kTruncate, .path = whole, .number = 150}, file);
+  script->Do({.action = Action::kRemoveXAttr, .path = whole, .xattr = attribute});
+  script->Add(Kind::kRename2, whole, top + "/latest");
+  script->Add(Kind::kDelete, folder, {}, 1);
+  if (round > 0) script->Do({.action = Action::kDeleteSnapshot, .path = top, .text = "old"});
+  script->Do({.action = Action::kRenameSnapshot, .path = top, .target = "old", .text = "new"});
+}
+
 void Round(Script* script, int round) {
   const std::string number = std::to_string(round);
   const std::string home = "/user/u" + std::to_string(round % 5);
@@ -66,6 +99,7 @@ void Round(Script* script, int round) {
   script->Add(Kind::kSetOwner, kept, "owner" + std::to_string(round % 3));
   script->Add(Kind::kSetTimes, kept, {}, 1'600'000'000'000 + round);
   script->Add(Kind::kSetReplication, kept, {}, 2);
+  if (round % 6 == 0) ChangeProject(script, round);
   if (round % 2 == 1) WriteThroughTrouble(script, file + 2, home + "/trouble");
   if (round % 3 == 2) {
     script->Write(Kind::kAppend, file, kept);

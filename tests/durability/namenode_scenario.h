@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "tests/model/operation.h"
+
 namespace tusk::namenode {
 
 struct Step {
@@ -27,7 +29,9 @@ struct Step {
     kSetOwner,  // to: the owner
     kSetTimes,
     kSetReplication,
-    kRestart,  // of the NameNode, cleanly
+    kOperation,  // operation: quotas, ACLs, attributes, snapshots, truncate and concat
+    kCut,        // The DataNode reports the end of the recovery that a truncate has begun.
+    kRestart,    // of the NameNode, cleanly
   };
 
   Kind kind;
@@ -35,6 +39,7 @@ struct Step {
   std::string to;
   int64_t number = 0;
   int file = -1;  // whose blocks the client keeps in mind, under whatever name
+  model::Operation operation;
 };
 
 std::vector<Step> FixedScenario();

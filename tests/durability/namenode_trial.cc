@@ -11,6 +11,7 @@
 #include "namenode/namesystem/testing/namesystem_fixture.h"
 #include "proto/tusk/image.pb.h"
 #include "tests/durability/namesystem_test_peer.h"
+#include "tests/model/core_calls.h"
 
 namespace tusk::namenode {
 
@@ -32,6 +33,7 @@ bool HasRetryEntry(Kind kind) {
     case Kind::kRename:
     case Kind::kRename2:
     case Kind::kDelete:
+    case Kind::kOperation:
       return true;
     default:
       return false;
@@ -40,7 +42,7 @@ bool HasRetryEntry(Kind kind) {
 
 bool TakesNameAway(Kind kind) {
   return kind == Kind::kCreate || kind == Kind::kRename || kind == Kind::kRename2 ||
-         kind == Kind::kDelete;
+         kind == Kind::kDelete || kind == Kind::kOperation;
 }
 
 // One path is the other or stands above it.
@@ -57,7 +59,8 @@ std::string Text(const StatusOr<bool>& answer) {
   return answer.ok() ? (*answer ? "true" : "false") : Text(answer.status());
 }
 bool Succeeded(const std::string& answer) {
-  return answer == "true" || answer == Text(Status::Ok()) || answer.starts_with("file ");
+  return answer == "true" || answer == Text(Status::Ok()) || answer.starts_with("file ") ||
+         answer.starts_with("done ");
 }
 
 std::string FirstDifference(const std::string& found, const std::string& expected) {
@@ -154,6 +157,7 @@ class Trial : public OneThreadNamesystem {
     std::vector<ReportedReplica> replicas;
     for (const auto& [id, block] : replicas_) replicas.push_back({block});
     AddDatanode(kDatanode, std::move(replicas));
+    ns_->log().RaiseFeatureLevel(kFeatureLevel);
     SettleAll();
     return env_.failed() ? UnavailableError("the disk has stopped") : Status::Ok();
   }
@@ -311,6 +315,13 @@ class Trial : public OneThreadNamesystem {
             ops::SetReplication(*ns_, caller, step.path, static_cast<int32_t>(step.number)));
       case Kind::kRecoverLease:
         return Text(ops::RecoverLease(*ns_, caller, step.path, "another"));
+      case Kind::kOperation: {
+        const model::Answer answer = model::PerformOnCore(*ns_, caller, step.operation);
+        return answer.ok() ? "done " + *answer : Text(answer.status());
+      }
+      case Kind::kCut:
+        FinishCutting(step.path);
+        return Text(ops::IsFileClosed(*ns_, caller, step.path));
       case Kind::kRestart:
         return {};
       default:
@@ -392,6 +403,22 @@ class Trial : public OneThreadNamesystem {
     } else if (step.kind == Kind::kNewPipeline) {
       writer.blocks.back().block.generation_stamp = writer.stamp;
     }
+  }
+
+  void FinishCutting(const std::string& path) {
+    BlockSynchronization outcome{.datanode_uuids = {kDatanode}, .storage_uuids = {"DS-dn1"}};
+    {
+      ReaderLock lock(ns_->mu);
+      const Inode& file = *ns_->Resolve(path).value().last();
+      if (!file.open) return;
+      outcome.block = file.blocks.back().ToBlock();
+      outcome.new_generation_stamp =
+          GenerationStamp(ns_->state.directory.OpenInfo(file).recovery_id);
+      outcome.new_length = outcome.block.num_bytes;
+    }
+    replicas_[outcome.block.id] = {outcome.block.id, outcome.new_generation_stamp,
+                                   outcome.new_length};
+    Synchronized(kDatanode, outcome);
   }
 
   // The DataNode has got what was written so far, and says so.

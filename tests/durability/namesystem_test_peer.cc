@@ -6,17 +6,20 @@ namespace tusk::namenode {
 namespace {
 
 // What edits alone have told the block manager of a block; replicas are the DataNodes' word.
-std::string DescribeBlock(const BlockManager& blocks, BlockId id) {
+// A block that was being written when its file left it to a snapshot counts as written after a start.
+std::string DescribeBlock(const BlockManager& blocks, BlockId id, bool in_snapshot) {
   const auto view = blocks.View(id);
   if (!view.ok()) return "unknown";
+  if (in_snapshot) return BlockName(view->block) + " of " + std::to_string(view->inode.value());
   const bool writing = view->state == BlockState::kUnderConstruction;
   return (writing ? "writing " : "written " + std::to_string(view->block.num_bytes) + " ") +
          BlockName(view->block) + " x" + std::to_string(view->replication) + " of " +
          std::to_string(view->inode.value());
 }
 
-void DescribeTree(const Directory& directory, const BlockManager& blocks, const Inode& inode,
-                  int depth, std::string* text) {
+// Without a snapshot it is the tree of today.
+void DescribeTree(const Directory& directory, const BlockManager& blocks, const Snapshot* snapshot,
+                  const Inode& inode, int depth, std::string* text) {
   const AccessEntry& access = directory.AccessOf(inode);
   *text += std::string(static_cast<size_t>(depth), ' ');
   *text += std::string(directory.NameOf(inode)) + " " + std::to_string(inode.id.value()) + " " +
@@ -27,21 +30,25 @@ void DescribeTree(const Directory& directory, const BlockManager& blocks, const 
   const Extras& extras = directory.ExtrasOf(inode);
   for (const XAttr& one : extras.xattrs) *text += " " + PrefixedName(one) + one.value.value_or("");
   *text += " " + std::to_string(extras.name_quota) + " " + std::to_string(extras.space_quota);
+  if (inode.snapshottable && snapshot == nullptr) *text += " snapshottable";
   if (inode.is_file()) *text += " " + std::to_string(inode.block_size);
   for (const BlockEntry& block : inode.blocks) {
     *text += " " + BlockName(block.ToBlock()) + "/" + std::to_string(block.length()) + "/" +
-             std::to_string(block.state_bits) + " (" + DescribeBlock(blocks, block.id) + ")";
+             std::to_string(block.state_bits) + " (" +
+             DescribeBlock(blocks, block.id, snapshot != nullptr) + ")";
+    if (snapshot == nullptr && directory.IsShortened(block)) *text += " shortened";
   }
   if (inode.open) {
     const OpenFile& open = directory.OpenInfo(inode);
     *text += " open by " + open.client_name + " on " + open.client_host + " recovery " +
-             std::to_string(open.recovery_id);
+             std::to_string(open.recovery_id) + (open.truncating ? " truncating" : "");
   }
   *text += "\n";
-  if (directory.ChildCount(inode) == 0) return;
-  for (const InodeIndex child : *inode.children) {
-    DescribeTree(directory, blocks, *directory.Get(child), depth + 1, text);
-  }
+  if (inode.is_file()) return;
+  directory.VisitChildren(snapshot, inode.id, "", [&](const Inode& child) {
+    DescribeTree(directory, blocks, snapshot, child, depth + 1, text);
+    return true;
+  });
 }
 
 }  // namespace
@@ -50,9 +57,11 @@ std::string NamesystemTestPeer::Describe(const Namesystem& ns) {
   ReaderLock lock(ns.mu);
   const NamespaceState& state = ns.state;
   std::string text;
-  DescribeTree(state.directory, ns.blocks(), *state.directory.root(), 0, &text);
+  DescribeTree(state.directory, ns.blocks(), nullptr, *state.directory.root(), 0, &text);
   for (const auto& [number, snapshot] : state.directory.snapshots().all()) {
     text += "snapshot " + snapshot.name + " " + std::to_string(number) + "\n";
+    DescribeTree(state.directory, ns.blocks(), &snapshot,
+                 *state.directory.snapshots().View(snapshot.root, snapshot), 0, &text);
   }
   const uint64_t next = state.retries.next_number();
   std::set<std::string> retries;

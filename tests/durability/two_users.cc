@@ -18,6 +18,7 @@ TwoUsers::TwoUsers(OneThreadNamesystem* world, Choose choose)
   // Entries that expire are dropped by the live NameNode and found again by a replay.
   world_->options_.retry_cache_expiry = std::chrono::hours(24 * 365);
   world_->Start();
+  world_->ns_->log().RaiseFeatureLevel(kFeatureLevel);
   StartDatanodes();
   CHECK(ops::Mkdirs(*world_->ns_, OneThreadNamesystem::Super(), "/pub", {0777}, true).ok());
   CHECK(ops::Mkdirs(*world_->ns_, OneThreadNamesystem::Super(), "/pub/sticky", {01777}, true).ok());
@@ -58,8 +59,8 @@ Caller TwoUsers::AnyCaller() {
 
 std::string TwoUsers::AnyPath() {
   static const std::vector<std::string> paths = {
-      "/pub/a",      "/pub/b", "/pub/c", "/pub/d/e", "/pub/d",      "/pub/sticky/f",
-      "/pub/sticky", "/pub",   "/",      "/x",       "/pub/a/below"};
+      "/pub/a",      "/pub/b", "/pub/c", "/pub/d/e", "/pub/d",       "/pub/sticky/f",
+      "/pub/sticky", "/pub",   "/",      "/x",       "/pub/a/below", "/pub/.snapshot/s/a"};
   if (!OneIn(6)) return AnyOf(paths);
   return "/.reserved/.inodes/" + std::to_string(AnyOf(writings_).file.value()) +
          (OneIn(3) ? "/g" : "");
@@ -274,6 +275,54 @@ void TwoUsers::ChangeAttributes() {
   }
 }
 
+// Unlike the model's operations (tests/model), these meet files that are open or being recovered.
+void TwoUsers::ChangeFeatures() {
+  Namesystem& ns = *world_->ns_;
+  const Caller caller = AnyCaller();
+  const std::string path = AnyPath();
+  const XAttr attribute{.space = static_cast<XAttrNamespace>(OneIn(4) ? choose_(5) : 0),
+                        .name = OneIn(2) ? "k" : "l",
+                        .value = AnyClient()};
+  switch (choose_(7)) {
+    case 0:
+    case 1:
+      return Took(ops::Truncate(ns, caller, path, AnyLength(), AnyClient()).status());
+    case 2:
+      return Took(ops::Concat(ns, caller, path, {AnyWriting().path}));
+    case 3:
+      return Took(ops::SetQuota(ns, caller, path, AnyLength(), OneIn(2) ? kNoQuota : AnyLength()));
+    case 4: {
+      const AclEntry entry{static_cast<AclScope>(choose_(2)), static_cast<AclType>(choose_(4)),
+                           OneIn(2) ? "bob" : "", 7};
+      return Took(ops::ChangeAcl(ns, caller, path, static_cast<AclChange>(choose_(5)), {entry}));
+    }
+    case 5:
+      return Took(ops::SetXAttr(ns, caller, path, attribute, static_cast<uint32_t>(choose_(4))));
+    default:
+      return Took(ops::RemoveXAttr(ns, caller, path, attribute));
+  }
+}
+
+void TwoUsers::ChangeSnapshots() {
+  Namesystem& ns = *world_->ns_;
+  const Caller caller = OneIn(4) ? AnyCaller() : OneThreadNamesystem::Super();
+  const std::string path = OneIn(4) ? AnyPath() : "/pub";
+  const auto name = [this] { return OneIn(2) ? "s" : "t"; };
+  switch (choose_(6)) {
+    case 0:
+      return Took(ops::SetSnapshottable(ns, caller, path, !OneIn(4)));
+    case 1:
+    case 2:
+      return Took(ops::CreateSnapshot(ns, caller, path, name()).status());
+    case 3:
+      return Took(ops::DeleteSnapshot(ns, caller, path, name()));
+    case 4:
+      return Took(ops::RenameSnapshot(ns, caller, path, "s", name()));
+    default:
+      return Took(ops::GetSnapshotDiff(ns, caller, path, name(), OneIn(2) ? "" : "t").status());
+  }
+}
+
 // ---- the world around --------------------------------------------------------------------------
 
 void TwoUsers::Happen() {
@@ -313,7 +362,7 @@ void TwoUsers::Happen() {
 }
 
 void TwoUsers::Act() {
-  switch (choose_(10)) {
+  switch (choose_(12)) {
     case 0:
     case 1:
     case 2:
@@ -326,6 +375,10 @@ void TwoUsers::Act() {
       return ChangeNames();
     case 7:
       return ChangeAttributes();
+    case 8:
+      return ChangeFeatures();
+    case 9:
+      return ChangeSnapshots();
     default:
       return Happen();
   }

@@ -64,6 +64,8 @@ class TwoUsers {
   void ChangePipeline();
   void ChangeNames();
   void ChangeAttributes();
+  void ChangeFeatures();
+  void ChangeSnapshots();
   void Happen();
   void StartDatanodes();
 

@@ -271,7 +271,40 @@ Input SnapshotsAndAttributes() {
   script.Call("modifyAclEntries", acl).Call("setXAttr", attribute).Call("setQuota", quota);
   script.Call("truncate", truncate).Create("/d/f").Then(Event::kMinutePasses).Then(Event::kRestart);
   script.Path<hdfs::GetFileInfoRequestProto>("getFileInfo", "/d/.snapshot/s/f");
-  return script.Call("deleteSnapshot", snapshot).input;
+  hdfs::GetSnapshotDiffReportRequestProto diff;  // renameSnapshot has the same fields.
+  diff.set_snapshotroot("/d");
+  diff.set_fromsnapshot("s");
+  diff.set_tosnapshot("");
+  script.Call("getSnapshotDiffReport", diff);
+  diff.set_tosnapshot("t");
+  script.Call("renameSnapshot", diff).Call("getSnapshotListing", snapshot);
+  snapshot.set_snapshotname("t");
+  script.Call("deleteSnapshot", snapshot).Call("disallowSnapshot", snapshot);
+  for (const char* method :
+       {"getAclStatus", "setAcl", "removeAclEntries", "removeDefaultAcl", "removeAcl"}) {
+    script.Call(method, acl);
+  }
+  script.Call("setXAttr", attribute);
+  for (const char* method : {"getXAttrs", "listXAttrs", "removeXAttr"})
+    script.Call(method, attribute);
+  return script.input;
+}
+
+Input ConcatAndTruncate() {
+  Script script;
+  script.Create("/part").AddBlock("/part").Complete("/part").Create("/f");
+  hdfs::CompleteRequestProto empty;
+  empty.set_src("/f");
+  empty.set_clientname("c1");
+  hdfs::ConcatRequestProto concat;
+  concat.set_trg("/f");
+  concat.add_srcs("/part");
+  hdfs::TruncateRequestProto truncate;
+  truncate.set_src("/f");
+  truncate.set_newlength(10);
+  truncate.set_clientname("c1");
+  script.Call("complete", empty).Call("concat", concat).Call("truncate", truncate);
+  return script.Then(Event::kRestart).Then(Event::kMinutePasses).input;
 }
 
 // Every method once with an empty message and once with a path: the mutator finds the rest.
@@ -326,9 +359,10 @@ void RunTarget(const Input& input) {
 }
 
 std::vector<Input> Seeds() {
-  return {WriteAndRead(),    RenameAndDelete(), Pipeline(),
-          LeasesAndAppend(), EveryMethod(),     TwoUsersAtOdds(1),
-          TwoUsersAtOdds(2), TwoUsersAtOdds(3), SnapshotsAndAttributes()};
+  return {WriteAndRead(),     RenameAndDelete(), Pipeline(),
+          LeasesAndAppend(),  EveryMethod(),     TwoUsersAtOdds(1),
+          TwoUsersAtOdds(2),  TwoUsersAtOdds(3), SnapshotsAndAttributes(),
+          ConcatAndTruncate()};
 }
 
 }  // namespace tusk::fuzz

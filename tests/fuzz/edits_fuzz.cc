@@ -198,6 +198,62 @@ Input Attributes() {
           Edit(stamp)};
 }
 
+// The edit that `fill` makes of the inode's message `kind`.
+template <class Message, class Fill>
+Piece EditOf(Message* (edits::EditOp::*kind)(), int64_t inode, const Fill& fill) {
+  edits::EditOp op;
+  (op.*kind)()->set_inode_id(inode);
+  fill(*(op.*kind)());
+  return Edit(op);
+}
+
+// The directory `top` gets a file of one block, and every edit on quotas, ACLs, attributes and snapshots.
+Input Features(bool with_snapshot) {
+  using Op = edits::EditOp;
+  const int64_t top = kFirstInode;
+  const int64_t file = top + 2;
+  Op level;
+  level.set_raise_feature_level(namenode::kFeatureLevel);
+  Input input = {
+      Edit(level),
+      MakeDirectory(top, kRootInodeId.value(), "top"),
+      CreateFile(top + 1, top, "part"),
+      AddBlock(top + 1),
+      CloseFile(top + 1),
+      CreateFile(file, top, "whole"),
+      EditOf(&Op::mutable_close_file, file, [](auto& op) { op.set_time_ms(2000); }),
+      EditOf(&Op::mutable_concat, file, [&](auto& op) { op.add_source_ids(top + 1); }),
+      EditOf(&Op::mutable_set_snapshottable, top, [](auto& op) { op.set_allowed(true); })};
+  const auto name = [](auto& op) { op.set_name("s"); };
+  if (with_snapshot) input.push_back(EditOf(&Op::mutable_create_snapshot, top, name));
+  input.push_back(EditOf(&Op::mutable_set_quota, top, [](auto& op) { op.set_names(5); }));
+  input.push_back(EditOf(&Op::mutable_set_acl, top, [](auto& op) {
+    op.set_permission(0750);
+    op.add_acl()->set_name("bob");
+  }));
+  input.push_back(EditOf(&Op::mutable_set_xattr, file,
+                         [](auto& op) { op.mutable_attribute()->set_name("k"); }));
+  input.push_back(EditOf(&Op::mutable_truncate, file, [&](auto& op) {
+    op.set_length(50);
+    if (with_snapshot) return;
+    op.mutable_recovery()->set_inode_id(file);
+    op.mutable_recovery()->set_holder("HDFS_NameNode-1");
+    op.mutable_recovery()->set_recovery_id(2000);
+  }));
+  if (!with_snapshot) return input;
+  input.push_back(EditOf(&Op::mutable_create_snapshot, top, [](auto& op) {
+    op.set_name("t");
+    op.set_number(1);
+  }));
+  input.push_back(DeleteInode(file));
+  input.push_back(EditOf(&Op::mutable_delete_snapshot, top, name));
+  input.push_back(EditOf(&Op::mutable_rename_snapshot, top, [](auto& op) {
+    op.set_name("t");
+    op.set_new_name("s");
+  }));
+  return input;
+}
+
 }  // namespace
 
 void RunTarget(const Input& input) {
@@ -215,6 +271,8 @@ std::vector<Input> Seeds() {
        RenameInode(a + 1, root, "c"), RenameInode(a, root, "f", a + 2), DeleteInode(a)},
       {CreateFile(a, root, "f"), AddBlock(a), Recover(a), Synchronize(a), Reopen(a)},
       Attributes(),
+      Features(/*with_snapshot=*/false),
+      Features(/*with_snapshot=*/true),
       {MakeDirectory(a, root, "a"),
        {static_cast<uint8_t>(Kind::kSegment), ""},
        MakeDirectory(a + 1, a, "b"),

@@ -20,6 +20,8 @@ enum class Kind : uint8_t {
   kDatanode,  // a RegisterDatanode record
   kTag,       // a TagRecord instead of the right one
   kRaw,       // length-prefixed key, value
+  kSnapshot,  // 4 bytes of number, a SnapshotRecord
+  kVersion,   // 8 bytes of id, 4 of the last snapshot, a VersionRecord
   kCount,
 };
 
@@ -52,6 +54,12 @@ class World : public NamesystemWorld {
     batch_.Put(std::move(key), std::string(value));
   }
 
+  void PutOfSnapshots(ImageRecord type, size_t key_bytes, const std::string& bytes) {
+    if (bytes.size() < key_bytes) return;
+    tag_.set_snapshot_records(tag_.snapshot_records() + 1);
+    Put(type, bytes.substr(0, key_bytes), std::string_view(bytes).substr(key_bytes));
+  }
+
   void Add(const Piece& piece) {
     const std::string& bytes = piece.bytes;
     switch (static_cast<Kind>(piece.tag % static_cast<uint8_t>(Kind::kCount))) {
@@ -64,6 +72,10 @@ class World : public NamesystemWorld {
         return Put(ImageRecord::kRetry, bytes.substr(0, 20), std::string_view(bytes).substr(20));
       case Kind::kDatanode:
         return Put(ImageRecord::kDatanode, "dn", bytes);
+      case Kind::kSnapshot:
+        return PutOfSnapshots(ImageRecord::kSnapshot, 4, bytes);
+      case Kind::kVersion:
+        return PutOfSnapshots(ImageRecord::kVersion, 12, bytes);
       case Kind::kTag:
         other_tag_ = bytes;
         return;
@@ -153,6 +165,41 @@ Piece Datanode() {
   return {static_cast<uint8_t>(Kind::kDatanode), record.SerializeAsString()};
 }
 
+// Snapshot 0 of /d sees a file of 100 bytes, which has been cut or deleted since.
+Input WithSnapshot(bool deleted) {
+  const int64_t root = kRootInodeId.value();
+  image::InodeRecord folder = Record(root, "d", true);
+  folder.set_snapshottable(true);
+  folder.set_name_quota(10);
+  folder.set_space_quota(10'000);
+  folder.add_acl()->set_name("bob");
+  folder.add_xattrs()->set_name("k");
+  image::VersionRecord version;
+  *version.mutable_inode() = File(root + 1, "f", false);
+  image::InodeRecord file = version.inode();
+  file.mutable_history()->set_since(1);
+  if (deleted) {
+    file.set_parent_id(0);
+    file.mutable_history()->set_only_in_snapshots(true);
+    file.mutable_history()->mutable_retained_blocks()->Swap(file.mutable_blocks());
+  } else {
+    *file.add_stored_blocks() = file.blocks(0);
+    file.mutable_blocks(0)->set_length(50);
+  }
+  image::SnapshotRecord snapshot;
+  snapshot.set_root_id(root + 1);
+  snapshot.set_name("s");
+  snapshot.set_last_inode_id(root + 2);
+  const std::string number(4, '\0');
+  std::string id;
+  AppendBigEndian(&id, root + 2);
+  return {Inode(root, Record(0, "", true)),
+          Inode(root + 1, folder),
+          Inode(root + 2, file),
+          {static_cast<uint8_t>(Kind::kSnapshot), number + snapshot.SerializeAsString()},
+          {static_cast<uint8_t>(Kind::kVersion), id + number + version.SerializeAsString()}};
+}
+
 }  // namespace
 
 void RunTarget(const Input& input) {
@@ -170,6 +217,8 @@ std::vector<Input> Seeds() {
       {top, folder, Inode(root + 2, File(root, "open", true))},
       {top, Inode(root + 1, Record(0, "detached", true)),
        Inode(root + 2, File(root + 1, "f", true))},
+      WithSnapshot(/*deleted=*/false),
+      WithSnapshot(/*deleted=*/true),
   };
 }
 
