@@ -69,6 +69,14 @@ TEST_F(FeaturesTest, WhatASnapshotKeepsOfAFileThatMovedAwayCountsThereAlsoAfterA
   EXPECT_EQ(ops::GetContentSummary(*ns_, Super(), "/e")->snapshot_length, 0);
 }
 
+TEST_F(FeaturesTest, ARepeatedCreateSaysAgainThatTheFileHasInheritedAnAcl) {
+  ASSERT_OK(ChangeAcl("/d", AclChange::kModify, "default:user:bob:rw-"));
+  const CreateArgs args{.path = "/d/f", .client_name = "c1"};
+  EXPECT_EQ(ops::Create(*ns_, Call(1), args)->flags, kHasAcl);
+  RestartFromImage();
+  EXPECT_EQ(ops::Create(*ns_, Call(1), args)->flags, kHasAcl);
+}
+
 TEST_F(FeaturesTest, AQuotaOnSpaceCountsReplicasAndAWholeBlockWhileItIsWritten) {
   ASSERT_OK(ops::SetQuota(*ns_, Super(), "/d", kKeepQuota, 1100));
   WriteFile("/d/f", "dn", 100);

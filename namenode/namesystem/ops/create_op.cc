@@ -24,6 +24,7 @@ StatusOr<FileStatus> FirstAnswer(const RetryCache::Entry& entry) {
   status.block_size = create.block_size();
   status.file_id = InodeId(create.inode_id());
   status.children_num = 0;
+  if (!create.acl().empty()) status.flags = kHasAcl;
   return status;
 }
 
@@ -161,6 +162,7 @@ void KeepForRetry(const edits::CreateFile& op, edits::EditOp* answer) {
   kept->set_time_ms(op.time_ms());
   kept->set_replication(op.replication());
   kept->set_block_size(op.block_size());
+  if (!op.acl().empty()) kept->add_acl();  // The answer says only that there is an ACL.
 }
 
 }  // namespace tusk::namenode::ops
