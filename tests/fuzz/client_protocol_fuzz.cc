@@ -276,6 +276,13 @@ Input SnapshotsAndAttributes() {
   diff.set_fromsnapshot("s");
   diff.set_tosnapshot("");
   script.Call("getSnapshotDiffReport", diff);
+  hdfs::GetSnapshotDiffReportListingRequestProto page;
+  page.set_snapshotroot("/d");
+  page.set_fromsnapshot("s");
+  page.set_tosnapshot("");
+  page.mutable_cursor()->set_startpath("16386_0__16386_1_0_61");
+  page.mutable_cursor()->set_index(-1);
+  script.Call("getSnapshotDiffReportListing", page);
   diff.set_tosnapshot("t");
   script.Call("renameSnapshot", diff).Call("getSnapshotListing", snapshot);
   snapshot.set_snapshotname("t");
