@@ -34,9 +34,10 @@ TimePoint Now() {
   return Clock::Real()->Now();
 }
 
-// Returns whether `done` has come true in time.
+// Returns whether `done` has come true in time. A recovery that a kill has broken off is begun again
+// only after half a minute.
 bool WaitUntil(const std::function<bool()>& done) {
-  const TimePoint deadline = Now() + std::chrono::seconds(30) * Slowdown();
+  const TimePoint deadline = Now() + std::chrono::seconds(75) * Slowdown();
   while (!done()) {
     if (Now() > deadline) return false;
     std::this_thread::sleep_for(std::chrono::milliseconds(2));

@@ -167,7 +167,10 @@ class OperatorRun final : public SimRun {
 
   // Clients that ran before have a right to be surprised: their files may be gone.
   void StartClients() {
-    for (const auto& client : clients_) client->Stop();
+    for (const auto& client : clients_) {
+      client->Stop();
+      client->ExpectOlderNamespace();
+    }
     const int generation = ++generation_;
     for (int i = 0; i < kOperatedClients; ++i) {
       const auto holds = [this](const Block& block) {

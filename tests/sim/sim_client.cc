@@ -39,6 +39,11 @@ void SimClient::Resume() {
   if (std::exchange(idle_, false)) Next();
 }
 
+void SimClient::ExpectOlderNamespace() {
+  if (idle_ || !removing_) return;
+  for (const auto& [id, block] : std::exchange(held_, {})) around_.gives_up(block);
+}
+
 // ---- calls -------------------------------------------------------------------------------------
 
 void SimClient::Ask(const Call& call, const Done& done, const User& user) {
@@ -115,6 +120,9 @@ void SimClient::Next() {
 
 // Blocks may go as soon as the call is sent, so the model is asked first.
 model::Answer SimClient::Predict(const Operation& op) {
+  removing_ = op.action == Action::kDelete || op.action == Action::kDeleteSnapshot ||
+              op.action == Action::kTruncate ||
+              (op.flag && (op.action == Action::kRename2 || op.action == Action::kCreate));
   model::Answer expected = model_.Apply(op);
   if (!expected.ok() || op.action >= Action::kGetStatus) return expected;
   const std::set<int64_t> left = model_.Blocks();

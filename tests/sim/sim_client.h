@@ -32,6 +32,9 @@ class SimClient {
   void Start();
   void Stop() { stopping_ = true; }  // after the call under way
   void Resume();
+  // The namespace may go back to an older state, where the call under way can delete other blocks
+  // than the model says.
+  void ExpectOlderNamespace();
   bool idle() const { return idle_; }
   int64_t answers() const { return answers_; }
   int64_t given_up() const { return given_up_; }
@@ -72,6 +75,7 @@ class SimClient {
   int64_t given_up_ = 0;
   bool stopping_ = false;
   bool idle_ = true;
+  bool removing_ = false;  // The call under way is one that can delete blocks.
   model::Model model_{"hdfs"};
   model::RandomOperations operations_;
   std::map<int64_t, Block> held_;  // by the model's ids
