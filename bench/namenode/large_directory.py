@@ -4,6 +4,7 @@ The other client reads and writes by turns over WebHDFS, without a pause, and it
 time is that of the whole durable call, so the lock is held for less. The files have a block each, without replicas.
 """
 import http.client
+import os
 import shutil
 import threading
 import time
@@ -47,6 +48,7 @@ def measure(bench: Bench) -> list[Row]:
                 shutil.rmtree(cluster.dir / name)
             shutil.copytree(image, cluster.dir / "namenode")
             cluster.tusk("cluster", "start", "--dir", cluster.dir)
+            os.sync()  # The copy is not written back while the edit log is synced.
             return all_steps(cluster)
 
     [runs] = bench.turns(one_run, rounds=ROUNDS)

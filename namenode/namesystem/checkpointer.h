@@ -15,6 +15,7 @@
 //          stay. Its entries count as changed again.
 #pragma once
 
+#include <deque>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -88,12 +89,13 @@ class Checkpointer final : public DirectoryObserver {
   std::vector<Encoded> encoded_;       // inodes
   uint64_t retries_from_ = 0;          // first retry entry not yet in the image
   uint64_t retries_upto_ = 0;          // of the checkpoint under way
-  std::vector<std::pair<ImageRecord, Encoded>> snapshot_changes_;  // since the last cut, in order
+  // Since the last cut, in order. There may be millions, and a deque grows without moving them.
+  std::deque<std::pair<ImageRecord, Encoded>> snapshot_changes_;
 
   // Of the checkpoint under way. Retries, DataNodes, snapshots and versions are written at the end, and
   // kept until that has succeeded.
   ImageTag tag_;
-  std::vector<std::pair<ImageRecord, Encoded>> others_;
+  std::deque<std::pair<ImageRecord, Encoded>> others_;
 };
 
 }  // namespace tusk::namenode

@@ -183,6 +183,10 @@ void OpContext::ScheduleFreeing() {
     BlocksRemoved removed;
     bool more = false;
     {
+      // A writer could take the lock again before those who wait have woken up. A reader cannot.
+      const ReaderLock after_waiting_writers(mu);
+    }
+    {
       WriterLock lock(mu);
       freeing_.store(false);  // Whoever deletes from now on posts the next round.
       more = state.FreeSome(&removed.blocks);

@@ -18,7 +18,6 @@
 #include <string>
 #include <string_view>
 #include <tuple>
-#include <unordered_map>
 #include <vector>
 
 #include "namenode/namesystem/inode_map.h"
@@ -88,7 +87,7 @@ class Snapshots {
 
   // ---- histories ---------------------------------------------------------------------------------
 
-  const std::unordered_map<InodeId, History>& histories() const { return histories_; }
+  const std::map<InodeId, History>& histories() const { return histories_; }
   // The first has to be there; the second makes it.
   const History& HistoryOf(const Inode& inode) const { return histories_.at(inode.id); }
   History& HistoryFor(Inode* inode);
@@ -149,7 +148,7 @@ class Snapshots {
   SnapshotNumber next_number_ = 0;
   std::map<SnapshotNumber, Snapshot> all_;
   std::map<InodeId, OfDirectory> directories_;
-  std::unordered_map<InodeId, History> histories_;
+  std::map<InodeId, History> histories_;  // A hash table would hold the lock long when it grows.
   std::set<const InodeVersion*, ByPlace> entries_;  // all versions, as entries of their directories
   std::vector<InodeId> unchecked_;
 };
