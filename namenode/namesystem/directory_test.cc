@@ -44,6 +44,26 @@ TEST_F(DirectoryTest, ChildrenAreInByteOrder) {
   EXPECT_THAT(Names(*tree_.root()), ElementsAre("B", "a", "ab", "b", "\xc3\xa4"));
 }
 
+TEST_F(DirectoryTest, ACircleAtATimeWithoutSnapshotsHidesNoFileFromAnEarlierOne) {
+  const InodeId a = Add(kRootInodeId, "a", true)->id;
+  const InodeId b = Add(kRootInodeId, "b", true)->id;
+  const Inode* const file = Add(a, "file");
+  tree_.SetSnapshottable(tree_.root(), true);
+  ASSERT_OK(tree_.InsertSnapshot(
+      {.number = 2, .root = kRootInodeId, .name = "s", .last_inode = file->id}));
+  const auto was_in = [this](InodeId id, InodeId parent, SnapshotNumber since,
+                             SnapshotNumber until) {
+    EXPECT_OK(tree_.InsertVersion(
+        {.id = id, .parent = parent, .name = "x", .directory = tree_.Find(id)->directory}, {},
+        {since, until}));
+  };
+  was_in(file->id, a, 0, 5);
+  was_in(a, kRootInodeId, 0, 3);
+  was_in(a, b, 4, 5);
+  was_in(b, a, 0, 5);
+  EXPECT_TRUE(tree_.IsInSnapshot(*file));
+}
+
 TEST_F(DirectoryTest, AListingGoesOnAfterANameThatIsGone) {
   for (const char* name : {"a", "c", "e"}) Add(kRootInodeId, name);
   EXPECT_EQ(tree_.ChildPosition(*tree_.root(), ""), 0u);

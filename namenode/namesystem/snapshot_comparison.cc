@@ -122,7 +122,7 @@ const Inode* SnapshotComparison::View(const Snapshot* snapshot, InodeId id) {
   return snapshot == nullptr ? directory_.Find(id) : directory_.snapshots().View(id, *snapshot);
 }
 
-// The count of steps ends the climb if the versions of a damaged image form a circle.
+// The way up from what the snapshot does not see can lead in a circle, which the depth ends.
 bool SnapshotComparison::IsBelowTop(const Snapshot* snapshot, InodeId id) {
   for (size_t depth = 0; id != top_; ++depth) {
     const Inode* const inode = View(snapshot, id);

@@ -1,6 +1,7 @@
 #include "namenode/namesystem/snapshots.h"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 namespace tusk::namenode {
@@ -95,7 +96,8 @@ void Snapshots::ClimbFrom(const Inode& directory, const Climb& climb,
         todo->back().until + 1 == since) {
       todo->back().until = until;
     } else {
-      todo->push_back({parent, since, until, std::max(climb.youngest, parent)});
+      todo->push_back({parent, since, until, std::max(climb.youngest, parent), climb.depth + 1,
+                       std::has_single_bit(climb.depth) ? climb.directory : climb.passed});
     }
   };
   SnapshotNumber since = 0;
@@ -117,11 +119,10 @@ const Snapshot* Snapshots::Seeing(const Inode& state, SnapshotNumber since,
   const Snapshot* newest =
       directories_.contains(state.id) ? NewestOf({state.id, since, until, state.id}) : nullptr;
   std::vector<Climb> todo{{parent, since, until, std::max(state.id, parent)}};
-  // Only the versions of a damaged image can lead in a circle; no tree needs more steps than this.
-  for (int64_t steps = 2 * (inodes_.size() + version_count()); !todo.empty() && steps > 0;
-       --steps) {
+  while (!todo.empty()) {
     const Climb climb = todo.back();
     todo.pop_back();
+    if (climb.directory == climb.passed) continue;
     const InodeIndex index = inodes_.Find(climb.directory);
     if (index == kNoInode || (newest != nullptr && newest->number >= climb.until)) continue;
     const Inode& directory = *inodes_.Get(index);

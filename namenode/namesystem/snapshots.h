@@ -140,6 +140,10 @@ class Snapshots {
     SnapshotNumber since = 0;
     SnapshotNumber until = 0;
     InodeId youngest;  // of the inodes on the way up to it
+    // Where no snapshot sees them, directories keep no versions, so the way up can lead in a circle.
+    // It then comes back to `passed`, the directory at the last depth that was a power of two.
+    uint64_t depth = 1;
+    InodeId passed;
   };
   const Snapshot* NewestOf(const Climb& climb) const;
   void ClimbFrom(const Inode& directory, const Climb& climb, std::vector<Climb>* todo) const;
