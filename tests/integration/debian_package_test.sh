@@ -191,6 +191,10 @@ at node1 'for daemon in namenode datanode resourcemanager nodemanager; do test -
 stands_for[DIR]=/tmp/backup
 stands_for[FILE]='/tmp/backup/*'
 typed node1 'mkdir -p DIR'
+quietly typed node1 'hdfs dfsadmin -safemode enter'
+quietly typed node1 'hdfs dfsadmin -rollingUpgrade prepare'
+at node1 'test -s /var/lib/tusk/name/fsimage_rollback'
+quietly typed node1 'hdfs dfsadmin -rollingUpgrade finalize'
 quietly typed node1 'hdfs dfsadmin -fetchImage DIR'
 at node1 'systemctl stop tusk-namenode'
 quietly typed node1 'runuser -u tusk -- tusk namenode -recover' -force
