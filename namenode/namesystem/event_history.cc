@@ -80,11 +80,11 @@ EventPage EventHistory::Read(TxId from, TxId up_to, int64_t max_events) const {
   for (auto chunk = std::ranges::lower_bound(chunks_, page.first, {}, &Chunk::last);
        chunk != chunks_.end(); ++chunk) {
     for (std::string_view rest(chunk->bytes.data(), chunk->used); !rest.empty();) {
-      const char* const begin = rest.data();
+      const std::string_view before = rest;
       const TxId txid = TakeEvent(&rest).head.txid;
       if (txid > page.last) return page;
       if (txid < page.first) continue;
-      page.packed.append(begin, rest.data());
+      page.packed += before.substr(0, before.size() - rest.size());
       if (++events >= max_events || page.packed.size() >= kEventPageBytes) page.last = txid;
     }
   }

@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <span>
+
 #include "namenode/namesystem/testing/namesystem_fixture.h"
 
 namespace tusk::namenode {

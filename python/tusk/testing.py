@@ -118,5 +118,6 @@ class Cluster:
 
 def _forget_connections() -> None:
     """fsspec, which pandas uses, keeps its connection to hdfs:/// and would go on with the cluster before."""
-    if module := sys.modules.get("fsspec.implementations.arrow"):
-        module.HadoopFileSystem.clear_instance_cache()
+    fsspec = sys.modules.get("fsspec")
+    if fsspec is not None and "hdfs" in fsspec.registry:  # The class is pyarrow's, or that of another client.
+        fsspec.registry["hdfs"].clear_instance_cache()

@@ -53,8 +53,9 @@ void RunTarget(const Input& input) {
 
 std::vector<Input> Seeds() {
   std::vector<Input> seeds;
-  for (uint8_t tag = 1; tag <= std::size(kCodecs); ++tag) {
-    const Input parts = {{tag, std::string(cli::kSampleSchema)}, {1, cli::SampleRecord()}};
+  for (size_t tag = 1; tag <= std::size(kCodecs); ++tag) {
+    const Input parts = {{static_cast<uint8_t>(tag), std::string(cli::kSampleSchema)},
+                         {1, cli::SampleRecord()}};
     seeds.push_back(parts);
     seeds.push_back({{0, FileOf(parts)}});
   }

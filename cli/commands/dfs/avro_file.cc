@@ -47,13 +47,13 @@ StatusOr<std::string> InflateAvroBlock(std::string packed, size_t max_bytes) {
 StatusOr<std::string> UnsnapAvroBlock(std::string_view packed, size_t max_bytes) {
   const Status damaged = DataLossError("a block is not snappy, or its checksum is wrong");
   if (packed.size() < sizeof(uint32_t)) return damaged;
-  const size_t end = packed.size() - sizeof(uint32_t);
+  const std::string_view body = packed.substr(0, packed.size() - sizeof(uint32_t));
   size_t size = 0;
-  if (!snappy::GetUncompressedLength(packed.data(), end, &size)) return damaged;
+  if (!snappy::GetUncompressedLength(body.data(), body.size(), &size)) return damaged;
   if (size > max_bytes) return AvroPartTooLarge(max_bytes);
   std::string out;
-  if (!snappy::Uncompress(packed.data(), end, &out) ||
-      Crc32(out) != LoadBigEndian<uint32_t>(packed.data() + end)) {
+  if (!snappy::Uncompress(body.data(), body.size(), &out) ||
+      Crc32(out) != LoadBigEndian<uint32_t>(packed.data() + body.size())) {
     return damaged;
   }
   return out;
