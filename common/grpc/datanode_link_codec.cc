@@ -285,6 +285,7 @@ struct PutWork {
     out->set_others_may_hold(in.others_may_hold);
     for (const std::string& uuid : in.outsider_uuids) out->add_outsider_uuids(uuid);
     out->set_accept_loss(in.accept_loss);
+    if (in.copy_of.has_value()) Put(*in.copy_of, out->mutable_copy_of());
   }
   void operator()(const SendFullReport&) const { command->mutable_send_full_report(); }
   void operator()(const RepairReplica& in) const {
@@ -352,6 +353,7 @@ StatusOr<RecoverBlock> GetRecover(const proto::LinkRecoverBlock& in) {
   out.others_may_hold = in.others_may_hold();
   out.outsider_uuids = Strings(in.outsider_uuids());
   out.accept_loss = in.accept_loss();
+  if (in.has_copy_of()) out.copy_of = Get(in.copy_of());
   return out;
 }
 

@@ -103,7 +103,9 @@ TEST(DatanodeLinkCodecTest, KeepsCommandsWithTheirEpoch) {
       SentAsCommand<RecoverBlock>({.work = RecoverBlock{.block = {"BP-1", kBlock},
                                                         .recovery_id = GenerationStamp(1002),
                                                         .locations = {Node("dn1")},
-                                                        .recovery_ports = {9869}}});
+                                                        .recovery_ports = {9869},
+                                                        .copy_of = kBlock}});
+  EXPECT_EQ(recover.copy_of, kBlock);
   EXPECT_EQ(recover.recovery_id, GenerationStamp(1002));
   EXPECT_EQ(recover.truncate_to, -1);
   EXPECT_THAT(recover.recovery_ports, ElementsAre(9869));

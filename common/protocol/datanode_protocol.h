@@ -11,6 +11,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -180,6 +181,8 @@ struct RecoverBlock {           // be the primary of this block's recovery
   std::vector<std::string> outsider_uuids;
   // The operator has given up what is missing: if no replica is long enough, a shorter one counts.
   bool accept_loss = false;
+  // The block does not exist yet. Each location first makes it of this one's first `num_bytes`.
+  std::optional<Block> copy_of;
 };
 
 struct RepairReplica {  // put a good copy in the place of your replica, whose bytes are bad

@@ -29,6 +29,10 @@ class InterDatanodeProtocol {
   virtual StatusOr<std::string> UpdateReplicaUnderRecovery(const ExtendedBlock& block,
                                                            int64_t recovery_id,
                                                            int64_t new_length) = 0;
+
+  // Makes a finalized replica of `copy` from the first `num_bytes` of the one of `original`, unless
+  // it is there already. After an error nothing of it is left.
+  virtual Status CopyReplica(const ExtendedBlock& original, const Block& copy) = 0;
 };
 
 }  // namespace tusk

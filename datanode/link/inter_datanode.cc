@@ -10,6 +10,7 @@ namespace pb = ::tusk::proto::inter_datanode;
 
 constexpr char kInitMethod[] = "/tusk.InterDatanode/InitReplicaRecovery";
 constexpr char kUpdateMethod[] = "/tusk.InterDatanode/UpdateReplicaUnderRecovery";
+constexpr char kCopyMethod[] = "/tusk.InterDatanode/CopyReplica";
 
 void ToProto(const std::string& pool_id, const Block& block, pb::RecoveredBlock* out) {
   out->set_pool_id(pool_id);
@@ -44,6 +45,13 @@ StatusOr<std::string> AnswerUpdate(InterDatanodeProtocol* local, const std::stri
       *out.mutable_storage_id(),
       local->UpdateReplicaUnderRecovery(FromProto(in.block()), in.recovery_id(), in.new_length()));
   return PackMessage(out);
+}
+
+StatusOr<std::string> AnswerCopy(InterDatanodeProtocol* local, const std::string& request) {
+  pb::CopyReplicaRequest in;
+  RETURN_IF_ERROR(UnpackMessage(request, &in));
+  RETURN_IF_ERROR(local->CopyReplica(FromProto(in.original()), FromProto(in.copy()).block));
+  return std::string();
 }
 
 }  // namespace
@@ -82,6 +90,14 @@ StatusOr<std::string> InterDatanodeStub::UpdateReplicaUnderRecovery(const Extend
   return response.storage_id();
 }
 
+Status InterDatanodeStub::CopyReplica(const ExtendedBlock& original, const Block& copy) {
+  pb::CopyReplicaRequest request;
+  ToProto(original.pool_id, original.block, request.mutable_original());
+  ToProto(original.pool_id, copy, request.mutable_copy());
+  ASSIGN_OR_RETURN(const std::string bytes, PackMessage(request));
+  return channel_->CallAndWait(kCopyMethod, bytes, limit_).status();
+}
+
 void AddInterDatanodeService(GrpcServices* services, InterDatanodeProtocol* local,
                              std::function<Status(std::function<void()>)> start) {
   const auto add = [&](const char* method, auto answer) {
@@ -95,6 +111,7 @@ void AddInterDatanodeService(GrpcServices* services, InterDatanodeProtocol* loca
   };
   add(kInitMethod, &AnswerInit);
   add(kUpdateMethod, &AnswerUpdate);
+  add(kCopyMethod, &AnswerCopy);
 }
 
 }  // namespace tusk::datanode

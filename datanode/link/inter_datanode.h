@@ -20,13 +20,14 @@ class InterDatanodeStub final : public InterDatanodeProtocol {
                                                     int64_t recovery_id) override;
   StatusOr<std::string> UpdateReplicaUnderRecovery(const ExtendedBlock& block, int64_t recovery_id,
                                                    int64_t new_length) override;
+  Status CopyReplica(const ExtendedBlock& original, const Block& copy) override;
 
  private:
   const std::unique_ptr<GrpcChannel> channel_;
   const Duration limit_;
 };
 
-// Registers the two calls. `start` gives each a thread of its own, because they wait for writers
+// Registers the calls. `start` gives each a thread of its own, because they wait for writers
 // and for the disk; where it has none, that call fails. `local` and what `start` uses outlive the
 // server.
 void AddInterDatanodeService(GrpcServices* services, InterDatanodeProtocol* local,

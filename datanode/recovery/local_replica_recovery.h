@@ -20,6 +20,7 @@ class LocalReplicaRecovery final : public InterDatanodeProtocol {
                                                    int64_t new_length) override {
     return store_->UpdateRecovery(block, recovery_id, new_length);
   }
+  Status CopyReplica(const ExtendedBlock& original, const Block& copy) override;
 
  private:
   ReplicaStore* const store_;

@@ -97,6 +97,14 @@ StatusOr<ReplicaRecovery::Answers> ReplicaRecovery::Ask(const RecoverBlock& comm
     const DatanodeInfo& location = command.locations[i];
     const int32_t port = i < command.recovery_ports.size() ? command.recovery_ports[i] : 0;
     StatusOr<std::shared_ptr<InterDatanodeProtocol>> peer = connect_(location, port);
+    if (peer.ok() && command.copy_of.has_value()) {
+      const Status copied =
+          (*peer)->CopyReplica({command.block.pool_id, *command.copy_of}, command.block.block);
+      if (!copied.ok()) {
+        LOG_WARN("replica is not copied for a truncate block={} datanode={} error={}",
+                 BlockName(*command.copy_of), location.id.XferAddr(), copied);
+      }
+    }
     StatusOr<ReplicaRecoveryInfo> info =
         peer.ok() ? (*peer)->InitReplicaRecovery(command.block, command.recovery_id.value())
                   : peer.status();

@@ -10,6 +10,8 @@
 // a replica has answered. Else the recovery changes nothing and tells the NameNode that it is
 // undecided. The NameNode invalidates replicas that took no part by their generation stamp.
 //
+// A truncate is a recovery too: it cuts the replicas, or begins with CopyReplica at all.
+//
 // Threads: one recovery per thread; calls to other DataNodes wait.
 #pragma once
 

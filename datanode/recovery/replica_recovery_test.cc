@@ -100,6 +100,10 @@ class FakePeer final : public InterDatanodeProtocol {
     updated_to = length;
     return storage;
   }
+  Status CopyReplica(const ExtendedBlock& original, const Block& /*copy*/) override {
+    if (init_error.ok()) info.block.num_bytes = original.block.num_bytes;
+    return init_error;
+  }
 
   ReplicaRecoveryInfo info;
   Status init_error;
@@ -183,6 +187,15 @@ TEST_F(ReplicaRecoveryTest, TruncateCutsButNeverExtends) {
   EXPECT_EQ(Run()->new_length, 40);
   command_.truncate_to = 101;
   EXPECT_THAT(Run(), HasCode(Code::kFailedPrecondition));
+}
+
+TEST_F(ReplicaRecoveryTest, ACopyCountsWhereItWasMadeAndIsDroppedIfNobodyCouldMakeIt) {
+  Add("a", kFinalized, 0).init_error = NotFoundError("no room", Reason::kReplicaNotFound);
+  command_.copy_of = Block{BlockId(7), GenerationStamp(1000), 40};
+  EXPECT_TRUE(Run()->delete_block);
+  Add("b", kFinalized, 0);
+  EXPECT_EQ(Run()->new_length, 40);
+  EXPECT_EQ(Run()->datanode_uuids, std::vector<std::string>{"b"});
 }
 
 TEST_F(ReplicaRecoveryTest, OneThatWasOrderedByAReplacedNameNodeChangesNothing) {

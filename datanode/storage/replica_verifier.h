@@ -29,6 +29,8 @@ class ReplicaVerifier {
   int64_t offset() const { return offset_; }
   // Reads the next piece, 1 MiB at most, and returns its size.
   StatusOr<int64_t> Next();
+  // The bytes that Next has just verified.
+  const char* piece() const { return data_.get(); }
 
  private:
   Status Verify(int64_t size);

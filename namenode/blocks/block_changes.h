@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -63,8 +64,9 @@ struct BlockReopened {
 struct RecoveryBegun {
   BlockId block;
   GenerationStamp recovery_id;
-  int64_t logged_bytes = 0;  // The block was closed or synced with this length.
-  bool truncates = false;    // The replicas are longer, and are to be cut to that length.
+  int64_t logged_bytes = 0;      // The block was closed or synced with this length.
+  bool truncates = false;        // The replicas are longer, and are to be cut to that length.
+  std::optional<Block> copy_of;  // The block is to be made of this one's first `num_bytes`.
 };
 
 // The recovery has ended: these DataNodes have the block with this generation stamp and length.

@@ -167,6 +167,7 @@ void BlockManager::ApplyLocked(const RecoveryBegun& begun, Due* due) {
   UnderConstruction& pipeline = *replicas_.PipelineOf(begun.block);
   pipeline.recovery.committed = pipeline.recovery.committed || committed;
   pipeline.recovery.truncates = begun.truncates;
+  pipeline.recovery.copy_of = begun.copy_of;
   if (begun.truncates) {
     replicas_.SetBlock(index,
                        {begun.block, replicas_[index].block.generation_stamp, begun.logged_bytes});

@@ -79,7 +79,8 @@ void BlockManager::CommandRecoveryLocked(const Block& block, UnderConstruction* 
       .recovery_id = pipeline->recovery_id,
       .truncate_to = recovery.truncates ? recovery.logged_bytes : -1,
       .others_may_hold = !holders.absent.empty() && (!recovery.committed || recovery.loss_accepted),
-      .accept_loss = recovery.loss_accepted};
+      .accept_loss = recovery.loss_accepted,
+      .copy_of = recovery.copy_of};
   const std::vector<NodeStatus> statuses = datanodes_->StatusOf(holders.present);
   for (size_t i = 0; i < statuses.size(); ++i) {
     recover.locations.push_back(statuses[i].info);

@@ -16,9 +16,13 @@ uint16_t StoredReplication(int32_t replication) {
 }  // namespace
 
 std::string ResolvedPath::Prefix(size_t depth) const {
+  if (depth == 0) return "/";
+  size_t size = depth;
+  for (size_t i = 0; i < depth; ++i) size += components[i].size();
   std::string prefix;
-  for (size_t i = 0; i < depth; ++i) prefix += "/" + components[i];
-  return prefix.empty() ? "/" : prefix;
+  prefix.reserve(size);
+  for (size_t i = 0; i < depth; ++i) prefix.append(1, '/').append(components[i]);
+  return prefix;
 }
 
 // ---- looking -----------------------------------------------------------------------------------
@@ -123,6 +127,12 @@ BlockEntry Directory::Stored(const BlockEntry& block) const {
   return stored;
 }
 
+bool Directory::IsCopying(const Inode& file) const {
+  const uint32_t count = file.blocks.size();
+  return file.open && count >= 2 && OpenInfo(file).truncating && !file.blocks.back().complete() &&
+         file.blocks.back().length() == 0 && IsShortened(file.blocks[count - 2]);
+}
+
 FileStatus Directory::StatusOf(const Inode& inode, std::string_view name) const {
   const AccessEntry& access = AccessOf(inode);
   FileStatus status;
@@ -149,10 +159,10 @@ FileStatus Directory::StatusOf(const Inode& inode, std::string_view name) const 
   return status;
 }
 
-StatusOr<ResolvedPath> Directory::Resolve(const ParsedPath& path) const {
+StatusOr<ResolvedPath> Directory::Resolve(ParsedPath path) const {
   ResolvedPath resolved;
+  resolved.components = std::move(path.components);
   Inode* at = root_;
-  std::string text;
   if (path.base.has_value()) {
     at = Find(*path.base);
     if (at == nullptr) {
@@ -163,14 +173,12 @@ StatusOr<ResolvedPath> Directory::Resolve(const ParsedPath& path) const {
     // Permissions are checked on the way from the root, as for any path.
     std::vector<std::string> names;
     for (Inode* up = at; up != root_; up = Get(up->parent)) names.emplace_back(NameOf(*up));
-    resolved.components.assign(names.rbegin(), names.rend());
+    resolved.components.insert(resolved.components.begin(), names.rbegin(), names.rend());
   }
-  resolved.components.insert(resolved.components.end(), path.components.begin(),
-                             path.components.end());
-  for (const std::string& name : resolved.components) text += "/" + name;
-  resolved.text = text.empty() ? "/" : text;
+  resolved.text = resolved.Prefix(resolved.components.size());
   resolved.raw = path.raw;
   at = root_;
+  resolved.inodes.reserve(resolved.components.size() + 1);
   resolved.inodes.push_back(at);
   for (const std::string& name : resolved.components) {
     if (!at->directory) break;

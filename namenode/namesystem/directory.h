@@ -42,7 +42,7 @@ struct OpenFile {
   int64_t recovery_id = 0;  // of the newest recovery of the last block; 0: none
   // The uuids of the DataNodes that the last block is written to; empty where no edit has named them.
   std::vector<std::string> pipeline;
-  bool truncating = false;  // The recovery cuts the last block to the length that the file has.
+  bool truncating = false;  // The recovery cuts the last block or copies it (IsCopying).
 };
 
 // What few inodes have, so that it is kept beside them.
@@ -146,11 +146,14 @@ class Directory {
   // The block as its replicas are. They are longer after a truncate that had to leave them whole.
   BlockEntry Stored(const BlockEntry& block) const;
   bool IsShortened(const BlockEntry& block) const { return stored_lengths_.contains(block.id); }
+  // Whether the file's last block is still empty, and is to become a copy of what the file shows of
+  // the shortened block before it.
+  bool IsCopying(const Inode& file) const;
   int64_t FileLength(const Inode& inode) const;
   FileStatus StatusOf(const Inode& inode, std::string_view name) const;
 
   // kFileNotFound when the path begins at an inode that is gone.
-  StatusOr<ResolvedPath> Resolve(const ParsedPath& path) const;
+  StatusOr<ResolvedPath> Resolve(ParsedPath path) const;
 
   const Snapshots& snapshots() const { return snapshots_; }
   // The entry of a directory as the snapshot sees it: an inode, a version, or null.

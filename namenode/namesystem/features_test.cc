@@ -137,6 +137,67 @@ TEST_F(FeaturesTest, ATruncateThatAKillInterruptsIsFinishedAfterTheStart) {
   EXPECT_EQ(cut_to, 40);
 }
 
+class TruncateInSnapshotTest : public FeaturesTest {
+ protected:
+  // Cuts a file that a snapshot holds, and restarts before the DataNode has copied its block.
+  void SetUp() override {
+    FeaturesTest::SetUp();
+    ASSERT_OK(ops::SetSnapshottable(*ns_, Super(), "/d", true));
+    original_ = WriteFile("/d/f", "dn", 100).block;
+    ASSERT_OK(ops::CreateSnapshot(*ns_, Super(), "/d", "before"));
+    ASSERT_FALSE(ops::Truncate(*ns_, Call(1), "/d/f", 40, "c2").value());
+    ASSERT_OK(ops::CreateSnapshot(*ns_, Super(), "/d", "meanwhile"));
+    RestartFromImage();
+    Settle();
+    clock_.Advance(std::chrono::seconds(31));
+    AddDatanode("dn", {{.block = original_}});
+    Pass(std::chrono::seconds(3));
+    for (const auto& [uuid, command] : sent_) {
+      if (const auto* recover = std::get_if<RecoverBlock>(&command.work)) recover_ = *recover;
+    }
+    ASSERT_EQ(recover_.copy_of, Shortened());
+    ASSERT_EQ(OnlyBlockOf("/d/f"), Shortened());
+  }
+  Block Shortened() const { return {original_.id, original_.generation_stamp, 40}; }
+  Block OnlyBlockOf(const std::string& path) {
+    const LocatedBlocks all = ops::GetBlockLocations(*ns_, Super(), path, 0, INT64_MAX).value();
+    EXPECT_EQ(all.blocks.size(), 1U) << path;
+    return all.last_block.value_or(LocatedBlock()).block.block;
+  }
+  void EndRecoveryWith(int64_t length) {
+    Synchronized("dn", {.block = recover_.block.block,
+                        .new_generation_stamp = recover_.recovery_id,
+                        .new_length = length,
+                        .datanode_uuids = {"dn"},
+                        .storage_uuids = {"DS-dn"}});
+    EXPECT_TRUE(ops::IsFileClosed(*ns_, Super(), "/d/f").value());
+    EXPECT_EQ(OnlyBlockOf("/d/.snapshot/before/f"), original_);
+    EXPECT_EQ(OnlyBlockOf("/d/.snapshot/meanwhile/f"), Shortened());
+  }
+
+  Block original_;
+  RecoverBlock recover_;
+};
+
+TEST_F(TruncateInSnapshotTest, TheCopyTakesThePlaceOfTheBlockWhichGoesWithTheLastSnapshot) {
+  EndRecoveryWith(40);
+  const Block copy{recover_.block.block.id, recover_.recovery_id, 40};
+  EXPECT_EQ(OnlyBlockOf("/d/f"), copy);
+  for (const char* name : {"before", "meanwhile"}) {
+    EXPECT_OK(blocks_->Get(original_.id));
+    ASSERT_OK(ops::DeleteSnapshot(*ns_, Super(), "/d", name));
+    Settle();
+  }
+  EXPECT_FALSE(blocks_->Get(original_.id).ok());
+  EXPECT_EQ(blocks_->Get(copy.id).value(), copy);
+}
+
+TEST_F(TruncateInSnapshotTest, WithoutAWholeCopyTheFileKeepsTheShortenedBlock) {
+  EndRecoveryWith(39);
+  EXPECT_EQ(OnlyBlockOf("/d/f"), Shortened());
+  EXPECT_FALSE(blocks_->Get(recover_.block.block.id).ok());
+}
+
 TEST_F(FeaturesTest, ASnapshotCannotBeChangedAndKeepsItsDirectory) {
   ASSERT_OK(ops::SetSnapshottable(*ns_, Super(), "/d", true));
   WriteFile("/d/f", "dn");

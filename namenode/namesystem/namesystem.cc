@@ -58,11 +58,6 @@ void Namesystem::RestoreBlocks() {
       {IdsSkipped{state.skipped}, IdsGivenOut{state.last_block, state.last_generation_stamp}});
   TreeWalk walk(kRootInodeId);
   const auto restore = [&](const Inode& inode) {
-    if (inode.has_extras) {
-      for (const XAttr& attribute : directory.ExtrasOf(inode).xattrs) {
-        if (attribute.space == XAttrNamespace::kSystem) system_attributes_ = true;
-      }
-    }
     for (const BlockEntry& block : inode.blocks) {
       blocks_->Restore(
           {directory.Stored(block).ToBlock(), inode.id, inode.replication, block.state()});
@@ -77,9 +72,7 @@ void Namesystem::RestoreBlocks() {
     }
     const int64_t recovery_id = inode.open ? directory.OpenInfo(inode).recovery_id : 0;
     if (recovery_id != 0 && !inode.blocks.empty() && !inode.blocks.back().complete()) {
-      blocks_->Apply(
-          {RecoveryBegun{inode.blocks.back().id, GenerationStamp(recovery_id),
-                         inode.blocks.back().length(), directory.OpenInfo(inode).truncating}});
+      blocks_->Apply({ops::RecoveryOf(directory, inode)});
     }
     return Status::Ok();
   };

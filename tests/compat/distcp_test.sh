@@ -47,6 +47,7 @@ dfs -rm /data/deleted
 put replaced created
 append appended 1500000
 dfs -truncate -w 1000 /data/cut
+append cut 24
 # Changes inside a folder that moves.
 append outer/middle/inner/file 10
 dfs -rm /data/outer/middle/gone
@@ -70,7 +71,7 @@ expect_tree /backup s2
 expect_tree /backup/.snapshot/s1 s1
 # What only moved is renamed in the backup, not copied: seven new files, and three that changed. As on Hadoop,
 # the file that left a deleted folder is a new one.
-expect_equal "$(counter 'Bytes Copied')" $((7 * 3000 + 1503000 + 1000 + 3010))
+expect_equal "$(counter 'Bytes Copied')" $((7 * 3000 + 1503000 + 1024 + 3010))
 dfs -createSnapshot /backup s2
 
 append moved-large 700000

@@ -76,6 +76,7 @@ void ChangeProject(Script* script, int round) {
   if (round == 0) script->Do({.action = Action::kAllowSnapshot, .path = top, .flag = true});
   script->Do({.action = Action::kCreateSnapshot, .path = top, .text = "new"});
   script->Do({.action = Action::kTruncate, .path = whole, .number = 150}, file);
+  script->Write(Kind::kCut, file, whole);
   script->Do({.action = Action::kRemoveXAttr, .path = whole, .xattr = attribute});
   script->Add(Kind::kRename2, whole, top + "/latest");
   script->Add(Kind::kDelete, folder, {}, 1);

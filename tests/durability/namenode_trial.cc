@@ -8,6 +8,7 @@
 #include "common/fault/fault_point.h"
 #include "common/io/frame_file.h"
 #include "namenode/edits/storage_dir.h"
+#include "namenode/namesystem/ops/shared.h"
 #include "namenode/namesystem/testing/namesystem_fixture.h"
 #include "proto/tusk/image.pb.h"
 #include "tests/durability/namesystem_test_peer.h"
@@ -414,7 +415,8 @@ class Trial : public OneThreadNamesystem {
       outcome.block = file.blocks.back().ToBlock();
       outcome.new_generation_stamp =
           GenerationStamp(ns_->state.directory.OpenInfo(file).recovery_id);
-      outcome.new_length = outcome.block.num_bytes;
+      outcome.new_length =
+          ops::RecoveryOf(ns_->state.directory, file).copy_of.value_or(outcome.block).num_bytes;
     }
     replicas_[outcome.block.id] = {outcome.block.id, outcome.new_generation_stamp,
                                    outcome.new_length};

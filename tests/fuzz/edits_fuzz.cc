@@ -235,7 +235,10 @@ Input Features(bool with_snapshot) {
                          [](auto& op) { op.mutable_attribute()->set_name("k"); }));
   input.push_back(EditOf(&Op::mutable_truncate, file, [&](auto& op) {
     op.set_length(50);
-    if (with_snapshot) return;
+    if (with_snapshot) {
+      op.mutable_copy()->set_id(int64_t{1} << 31);
+      op.mutable_copy()->set_generation_stamp(1999);
+    }
     op.mutable_recovery()->set_inode_id(file);
     op.mutable_recovery()->set_holder("HDFS_NameNode-1");
     op.mutable_recovery()->set_recovery_id(2000);

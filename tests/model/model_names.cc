@@ -169,12 +169,14 @@ Status Model::Truncate(const Operation& op) {
   int64_t excess = std::ssize(file.content()) - op.number;
   if (excess < 0) return Refusal(Reason::kIllegalArgument);
   if (excess > 0) Touch(op.path);
+  const bool room_for_copy = NeedRoom(ParentOf(op.path), 0, kBlockSize * file.replication).ok();
   for (; excess > 0 && excess >= std::ssize(file.blocks.back().bytes); file.blocks.pop_back()) {
     excess -= std::ssize(file.blocks.back().bytes);
   }
   if (excess == 0) return Status::Ok();
   Piece& last = file.blocks.back();
   last.bytes.resize(last.bytes.size() - static_cast<size_t>(excess));
+  if (Copies(last.id) > 0 && room_for_copy) last.id = ++last_id_;
   if (Copies(last.id) == 0) stored_[last.id] = std::ssize(last.bytes);
   return Status::Ok();
 }

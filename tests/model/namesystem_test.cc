@@ -55,17 +55,19 @@ class NamesystemModelTest : public NamesystemTest {
     return model::Answered(written);
   }
 
-  // Plays the DataNode that a recovery tells to cut its replica.
+  // Plays the DataNode that a recovery tells to cut or copy its replica.
   Answer FinishTruncate(const Operation& op) {
     Settle();
     for (const auto& [uuid, command] : std::exchange(sent_, {})) {
       const auto* recover = std::get_if<RecoverBlock>(&command.work);
       if (recover == nullptr) continue;
-      const Block cut{recover->block.block.id, recover->recovery_id, recover->truncate_to};
-      Store(cut, replicas_.at(cut.id).bytes.substr(0, static_cast<size_t>(cut.num_bytes)));
+      const Block from = recover->copy_of.value_or(
+          Block{.id = recover->block.block.id, .num_bytes = recover->truncate_to});
+      Store({recover->block.block.id, recover->recovery_id, from.num_bytes},
+            replicas_.at(from.id).bytes.substr(0, static_cast<size_t>(from.num_bytes)));
       Synchronized("dn", {.block = recover->block.block,
                           .new_generation_stamp = recover->recovery_id,
-                          .new_length = recover->truncate_to,
+                          .new_length = from.num_bytes,
                           .datanode_uuids = {"dn"},
                           .storage_uuids = {"DS-dn"}});
     }

@@ -403,4 +403,13 @@ StatusOr<std::string> SimDatanode::UpdateReplicaUnderRecovery(const ExtendedBloc
   return storage_;
 }
 
+Status SimDatanode::CopyReplica(const ExtendedBlock& original, const Block& copy) {
+  if (replicas_.contains(copy.id)) return Status::Ok();
+  if (!replicas_.contains(original.block.id) || world_->random().OneIn(20)) {
+    return NotFoundError("not copied", Reason::kReplicaNotFound);
+  }
+  Store({copy.id, copy.generation_stamp, original.block.num_bytes});
+  return Status::Ok();
+}
+
 }  // namespace tusk::sim

@@ -71,6 +71,7 @@ class SimDatanode final : public InterDatanodeProtocol {
                                                     int64_t recovery_id) override;
   StatusOr<std::string> UpdateReplicaUnderRecovery(const ExtendedBlock& block, int64_t recovery_id,
                                                    int64_t new_length) override;
+  Status CopyReplica(const ExtendedBlock& original, const Block& copy) override;
 
   // From NameNodes.
   void Accepted(SimNamenode* namenode, int64_t session, const RegistrationAccepted& accepted);

@@ -34,7 +34,10 @@ void ApplySynchronized(OpContext& ns, const BlockEffect& effect) {
     sync->mutable_block()->set_generation_stamp(outcome.new_generation_stamp.value());
     sync->mutable_block()->set_length(outcome.new_length);
     sync->mutable_block()->set_state(static_cast<uint32_t>(BlockState::kComplete));
-    sync->set_delete_block(outcome.delete_block);
+    // Without a whole copy the file keeps the shortened block.
+    const std::optional<Block> original = RecoveryOf(ns.state.directory, *file).copy_of;
+    sync->set_delete_block(outcome.delete_block ||
+                           (original.has_value() && original->num_bytes != outcome.new_length));
     sync->set_close_file(true);  // whoever asked for the recovery
     sync->set_time_ms(ns.NowMs());
     for (size_t i = 0; i < outcome.datanode_uuids.size(); ++i) {
@@ -133,6 +136,13 @@ void Apply(const edits::SynchronizeBlock& op, NamespaceState* state, BlockChange
   if (op.delete_block()) {
     RemoveLastBlock(file, state, changes);
   } else {
+    if (state->directory.IsCopying(*file)) {
+      // The copy takes the place of its original. While it was empty, no snapshot came to have it.
+      const BlockEntry copy = file->blocks.back();
+      state->directory.RemoveLastBlock(file);
+      RemoveLastBlock(file, state, changes);
+      state->directory.AddBlock(file, copy);
+    }
     const BlockEntry last = SetLastBlock(file, op.block(), state);
     changes->push_back(BlockSynchronized{last.ToBlock(), PipelineOf(op.replicas())});
     if (last.complete()) changes->push_back(BlockCompleted{last.ToBlock()});

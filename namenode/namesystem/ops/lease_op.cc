@@ -120,6 +120,19 @@ void CheckLeases(OpContext& ns) {
   }
 }
 
+RecoveryBegun RecoveryOf(const Directory& directory, const Inode& file) {
+  const OpenFile& open = directory.OpenInfo(file);
+  RecoveryBegun begun{.block = file.blocks.back().id,
+                      .recovery_id = GenerationStamp(open.recovery_id),
+                      .logged_bytes = file.blocks.back().length()};
+  if (directory.IsCopying(file)) {
+    begun.copy_of = file.blocks[file.blocks.size() - 2].ToBlock();
+  } else {
+    begun.truncates = open.truncating;
+  }
+  return begun;
+}
+
 Status Check(const edits::StartRecovery& op, const NamespaceState& state) {
   return FindOpenFile(state, op.inode_id()).status();
 }
@@ -131,9 +144,7 @@ void Apply(const edits::StartRecovery& op, NamespaceState* state, BlockChanges* 
   state->directory.SetRecovery(file, op.holder(), op.recovery_id());
   SawGenerationStamp(state, recovery_id);
   if (!file->blocks.empty() && !file->blocks.back().complete()) {
-    changes->push_back(RecoveryBegun{file->blocks.back().id, recovery_id,
-                                     file->blocks.back().length(),
-                                     state->directory.OpenInfo(*file).truncating});
+    changes->push_back(RecoveryOf(state->directory, *file));
   }
 }
 

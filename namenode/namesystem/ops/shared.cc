@@ -120,7 +120,10 @@ Status CheckIsDirectory(const ResolvedPath& path) {
 }
 
 FileBlocks BlocksOf(const OpContext& ns, const Inode& file, const ResolvedPath& path) {
-  if (!path.in_snapshots) return {{file.blocks.begin(), file.blocks.end()}, file.open};
+  if (!path.in_snapshots) {
+    const int hidden = ns.state.directory.IsCopying(file) ? 1 : 0;
+    return {{file.blocks.begin(), file.blocks.end() - hidden}, file.open};
+  }
   FileBlocks seen;
   for (BlockEntry block : file.blocks) {
     if (!block.complete() && block.length() == 0) continue;

@@ -20,6 +20,9 @@ FileBlocks BlocksOf(const OpContext& ns, const Inode& file, const ResolvedPath& 
 LocatedBlocks Locate(const OpContext& ns, const Caller& caller, const FileBlocks& file,
                      int64_t offset, int64_t length);
 
+// The newest recovery of the last block of an open file.
+RecoveryBegun RecoveryOf(const Directory& directory, const Inode& file);
+
 // The file `holder` has open, by id or path; Hadoop's LeaseExpired texts.
 StatusOr<Inode*> FileOpenFor(const OpContext& ns, const std::string& path, InodeId file_id,
                              const std::string& holder) REQUIRES_SHARED(ns.mu);

@@ -1,9 +1,12 @@
 // truncate: a closed file loses its end. At most once.
 //
 // Where the file then ends inside a block, a block recovery cuts the replicas, and the file is open
-// until that is done. If a snapshot needs the whole block, the replicas stay as they are: the file
-// shows only their first bytes, and what is appended goes into a new block.
+// until that is done. If a snapshot needs the whole block, its replicas stay as they are and the
+// file shows only their first bytes. The recovery then copies those into a new block, which takes
+// the place of the shortened one. Where no quota or disk has room for a copy, the shortened block
+// stays, and what is appended goes into a new one.
 #include "namenode/namesystem/arguments.h"
+#include "namenode/namesystem/attribute_records.h"
 #include "namenode/namesystem/ops/edit_parts.h"
 #include "namenode/namesystem/ops/shared.h"
 
@@ -25,6 +28,33 @@ Cut CutAt(const Inode& file, int64_t length) {
     cut.inside_block = cut.last_bytes < whole;
   }
   return cut;
+}
+
+// Adds the recovery that cuts or copies the block at `position` to the edit, if there is to be one.
+void PlanRecovery(const OpContext& ns, const Inode& file, uint32_t position,
+                  edits::Truncate* truncate) REQUIRES(ns.mu) {
+  const Directory& directory = ns.state.directory;
+  const std::vector<PipelineNode> holders = ns.blocks().PipelineForAppend(file.blocks[position].id);
+  int64_t last_stamp = ns.state.last_generation_stamp.value();
+  if (directory.snapshots().Seeing(file) != nullptr || directory.VersionsHave(file, position)) {
+    const Usage whole_block{.space = ByteSum{file.block_size} * file.replication};
+    if (holders.empty() || !CheckQuotas(directory, *directory.ParentOf(file), whole_block).ok()) {
+      return;
+    }
+    BlockEntry copy;
+    copy.id = BlockId(ns.state.last_block.value() + 1);
+    copy.generation_stamp = GenerationStamp(++last_stamp);
+    ToRecord(copy, truncate->mutable_copy());
+  }
+  edits::StartRecovery* const recovery = truncate->mutable_recovery();
+  recovery->set_inode_id(file.id.value());
+  recovery->set_holder(std::string(kNamenodeHolderPrefix) + std::to_string(ns.NowMs()));
+  recovery->set_recovery_id(last_stamp + 1);
+  for (const PipelineNode& node : holders) {
+    edits::PipelineNode* const named = truncate->add_pipeline();
+    named->set_datanode_uuid(node.datanode_uuid);
+    named->set_storage_uuid(node.storage_uuid);
+  }
 }
 
 }  // namespace
@@ -68,19 +98,7 @@ StatusOr<bool> Truncate(OpContext& ns, const Caller& caller, const std::string& 
   truncate->set_length(length);
   truncate->set_time_ms(ns.NowMs());
   const Cut cut = CutAt(*file, length);
-  if (cut.inside_block && directory.snapshots().Seeing(*file) == nullptr &&
-      !directory.VersionsHave(*file, cut.blocks - 1)) {
-    edits::StartRecovery* const recovery = truncate->mutable_recovery();
-    recovery->set_inode_id(file->id.value());
-    recovery->set_holder(std::string(kNamenodeHolderPrefix) + std::to_string(ns.NowMs()));
-    recovery->set_recovery_id(ns.state.last_generation_stamp.value() + 1);
-    for (const PipelineNode& node :
-         ns.blocks().PipelineForAppend(file->blocks[cut.blocks - 1].id)) {
-      edits::PipelineNode* const named = truncate->add_pipeline();
-      named->set_datanode_uuid(node.datanode_uuid);
-      named->set_storage_uuid(node.storage_uuid);
-    }
-  }
+  if (cut.inside_block) PlanRecovery(ns, *file, cut.blocks - 1, truncate);
   RETURN_IF_ERROR(ns.Log(&op, &caller));
   return !truncate->has_recovery();
 }
@@ -89,7 +107,8 @@ Status Check(const edits::Truncate& op, const NamespaceState& state) {
   ASSIGN_OR_RETURN(const Inode* const file, FindFile(state, op.inode_id()));
   if (file->open || op.length() < 0 || op.length() > state.directory.FileLength(*file) ||
       (op.has_recovery() &&
-       (op.recovery().inode_id() != op.inode_id() || !CutAt(*file, op.length()).inside_block))) {
+       (op.recovery().inode_id() != op.inode_id() || !CutAt(*file, op.length()).inside_block)) ||
+      (op.has_copy() && (!op.has_recovery() || BlockId(op.copy().id()) <= state.last_block))) {
     return Misfit("file " + std::to_string(op.inode_id()) + " cannot be truncated so");
   }
   return Status::Ok();
@@ -103,14 +122,25 @@ void Apply(const edits::Truncate& op, NamespaceState* state, BlockChanges* chang
   while (file->blocks.size() > cut.blocks) RemoveLastBlock(file, state, changes);
   if (!cut.inside_block) return;
   if (!op.has_recovery()) return directory.ShortenLastBlock(file, cut.last_bytes);
-  BlockEntry last = file->blocks.back();
-  last.num_bytes = static_cast<uint64_t>(cut.last_bytes);
-  last.set_state(BlockState::kUnderConstruction);
-  directory.SetBlock(file, cut.blocks - 1, last);
+  if (op.has_copy()) {
+    directory.ShortenLastBlock(file, cut.last_bytes);
+    BlockEntry copy;
+    copy.id = state->last_block = BlockId(op.copy().id());
+    copy.generation_stamp = GenerationStamp(op.copy().generation_stamp());
+    directory.AddBlock(file, copy);
+    SawGenerationStamp(state, copy.generation_stamp);
+    changes->push_back(
+        BlockAdded{copy.ToBlock(), file->id, file->replication, PipelineOf(op.pipeline())});
+  } else {
+    BlockEntry last = file->blocks.back();
+    last.num_bytes = static_cast<uint64_t>(cut.last_bytes);
+    last.set_state(BlockState::kUnderConstruction);
+    directory.SetBlock(file, cut.blocks - 1, last);
+    changes->push_back(BlockReopened{last.id, PipelineOf(op.pipeline())});
+  }
   directory.SetOpen(file, {.client_name = op.recovery().holder(), .truncating = true});
   SetPipeline(file, op.pipeline(), state);
   state->leases.Add(op.recovery().holder(), file->id);
-  changes->push_back(BlockReopened{last.id, PipelineOf(op.pipeline())});
   Apply(op.recovery(), state, changes);
 }
 
