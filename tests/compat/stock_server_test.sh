@@ -7,7 +7,7 @@ need_java_server
 need_python_clients
 start_cluster --workers 3
 our_conf=$HADOOP_CONF_DIR
-start_stock_cluster 3
+start_stock_cluster 3 dfs.namenode.redundancy.considerLoad=false dfs.heartbeat.interval=1
 
 # All that both shells say of the same things is the same.
 compare_shells shell_comparison.txt shell_comparison_features.txt shell_comparison_admin.txt
@@ -76,10 +76,11 @@ put - /user/me/later <"$scratch/pipe" &
 writer=$!
 exec 5>"$scratch/pipe"
 head -c 1500000 "$scratch/file" >&5
-# The stock NameNode leaves out a DataNode that seems busy: one that does take part is killed.
-writes_a_block() { compgen -G "$stock/data[123]/current/BP-*/current/rbw/blk_*" >/dev/null; }
+# Between two blocks no DataNode writes one.
+writes_a_block() { writing=$(compgen -G "$stock/data[123]/current/BP-*/current/rbw/blk_*"); }
 eventually 60 writes_a_block
-taking_part=$(compgen -G "$stock/data[123]/current/BP-*/current/rbw/blk_*" | head -n 1 | sed "s|^$stock/data\\([123]\\)/.*|\\1|")
+taking_part=${writing#"$stock/data"}
+taking_part=${taking_part%%/*}
 kill_hard "${stock_pids[$taking_part]}"
 tail -c +1500001 "$scratch/file" >&5
 exec 5>&-
