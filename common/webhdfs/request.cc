@@ -7,6 +7,7 @@
 
 #include "common/base/text.h"
 #include "common/base/utf8.h"
+#include "common/http/router.h"
 
 namespace tusk::webhdfs {
 namespace {
@@ -26,6 +27,16 @@ bool IsUtf8WithoutZero(std::string_view text) {
     if (point < kLeastOfLength[more] || point > 0x10FFFF || point >> 11 == 0x1B) return false;
   }
   return true;
+}
+
+// Whether a '%' in the path of a request line lacks its two hexadecimal digits.
+bool HasBrokenEscape(std::string_view target) {
+  const std::string_view path = target.substr(0, target.find('?'));
+  for (size_t at = path.find('%'); at != std::string_view::npos; at = path.find('%', at + 1)) {
+    const std::string_view escape = path.substr(at, 3);
+    if (PercentDecode(escape) == escape) return true;
+  }
+  return false;
 }
 
 Status InvalidPathName(std::string_view path) {
@@ -151,6 +162,10 @@ Status CheckNamesInPath(const std::string& path) {
 
 StatusOr<Request> ParseRequest(const HttpRequest& http) {
   if (!http.path.starts_with(kPathPrefix)) return InvalidPathName(http.path);
+  if (HasBrokenEscape(http.target)) {
+    return InvalidArgumentError("Unable to parse URI: a % in a path is written as %25",
+                                Reason::kBadParameter);
+  }
   Request request{.http = &http,
                   .method = http.method == "HEAD" ? "GET" : http.method,
                   .op = ToUpper(http.Query("op")),

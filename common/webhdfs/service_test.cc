@@ -16,8 +16,10 @@ class WebHdfsServiceTest : public ::testing::Test {
   // An accepted request is answered with its user and path.
   HttpResponse Ask(const std::string& method, const std::string& path, const std::string& query,
                    const Fields& headers = {}) {
-    HttpRequest request{
-        .method = method, .path = kPathPrefix + PercentDecode(path), .query = ParseQuery(query)};
+    HttpRequest request{.method = method,
+                        .target = kPathPrefix + path,
+                        .path = kPathPrefix + PercentDecode(path),
+                        .query = ParseQuery(query)};
     for (const auto& [name, value] : headers) request.headers.Add(name, value);
     const auto options = ServiceOptions::FromConfiguration(conf_, {"master.example:9870"});
     return MakeHandler(*options, [](const Request& accepted) {
@@ -37,6 +39,12 @@ TEST_F(WebHdfsServiceTest, TheUserIsTheNamedOneOrTheStaticOne) {
   EXPECT_EQ(Ask("GET", "/", "user.name=1001").status, 400);
   conf_.Set("dfs.webhdfs.user.provider.user.pattern", "[0-9]+");
   EXPECT_EQ(Ask("GET", "/", "user.name=1001").body, "1001 /");
+}
+
+TEST_F(WebHdfsServiceTest, APercentSignWithoutItsDigitsIsRefused) {
+  for (const char* path : {"/a%zz", "/100%", "/%4", "/%%41"}) {
+    EXPECT_EQ(Ask("GET", path, "op=OPEN").status, 400) << path;
+  }
 }
 
 TEST_F(WebHdfsServiceTest, BadParametersAreRefusedInHadoopsWords) {
