@@ -60,27 +60,6 @@ StatusOr<std::vector<HostPort>> AddressesOfNameservice(const Configuration& conf
   return addresses;
 }
 
-// Where the NameNodes wait for DataNodes: the one at tusk.namenode.link.address, else those that
-// fs.defaultFS stands for.
-StatusOr<std::vector<HostPort>> NamenodeLinkAddresses(const Configuration& conf) {
-  ASSIGN_OR_RETURN(const std::string link, conf.Get(keys::kNameNodeLinkAddress));
-  ASSIGN_OR_RETURN(std::string rpc, conf.Get(keys::kNameNodeRpcAddress));
-  if (rpc.empty() && !NamesHost(link)) {
-    ASSIGN_OR_RETURN(const std::string uri, conf.Get(keys::kDefaultFs));
-    ASSIGN_OR_RETURN(const UriParts parts, ParseUri(uri));
-    if (parts.scheme != "hdfs" || parts.authority.empty()) {
-      return InvalidArgumentError("no NameNode configured: fs.defaultFS is " + uri +
-                                  ", expected hdfs://host:port");
-    }
-    rpc = parts.authority;
-    const std::string ids_key = "dfs.ha.namenodes." + rpc;
-    ASSIGN_OR_RETURN(const std::optional<std::string> ids, conf.GetRaw(ids_key));
-    if (ids) return AddressesOfNameservice(conf, rpc, SplitList(*ids), link);
-  }
-  ASSIGN_OR_RETURN(HostPort address, LinkAddress(link, rpc));
-  return std::vector<HostPort>{std::move(address)};
-}
-
 // Where to listen for `key`. A name counts as the address that it has for others: at home Debian lets
 // a machine's own name lead to 127.0.1.1.
 StatusOr<HostPort> ListenAddress(const Configuration& conf, const StringKey& key,
@@ -96,7 +75,7 @@ StatusOr<HostPort> ListenAddress(const Configuration& conf, const StringKey& key
 
 // Where we listen, and what we register as.
 Status ReadAddresses(const Configuration& conf, DatanodeOptions* out) {
-  ASSIGN_OR_RETURN(out->namenodes, NamenodeLinkAddresses(conf));
+  ASSIGN_OR_RETURN(out->namenodes, ReadNamenodeAddresses(conf));
   const HostPort& namenode = out->namenodes.front();
   ASSIGN_OR_RETURN(const HostPort data, Address(conf, keys::kDataNodeAddress));
   ASSIGN_OR_RETURN(out->host_name, conf.Get(keys::kDataNodeHostName));
@@ -159,7 +138,22 @@ Status ReadSuperusers(const Configuration& conf, DatanodeOptions* out) {
 }  // namespace
 
 StatusOr<std::vector<HostPort>> ReadNamenodeAddresses(const Configuration& conf) {
-  return NamenodeLinkAddresses(conf);
+  ASSIGN_OR_RETURN(const std::string link, conf.Get(keys::kNameNodeLinkAddress));
+  ASSIGN_OR_RETURN(std::string rpc, conf.Get(keys::kNameNodeRpcAddress));
+  if (rpc.empty() && !NamesHost(link)) {
+    ASSIGN_OR_RETURN(const std::string uri, conf.Get(keys::kDefaultFs));
+    ASSIGN_OR_RETURN(const UriParts parts, ParseUri(uri));
+    if (parts.scheme != "hdfs" || parts.authority.empty()) {
+      return InvalidArgumentError("no NameNode configured: fs.defaultFS is " + uri +
+                                  ", expected hdfs://host:port");
+    }
+    rpc = parts.authority;
+    const std::string ids_key = "dfs.ha.namenodes." + rpc;
+    ASSIGN_OR_RETURN(const std::optional<std::string> ids, conf.GetRaw(ids_key));
+    if (ids) return AddressesOfNameservice(conf, rpc, SplitList(*ids), link);
+  }
+  ASSIGN_OR_RETURN(HostPort address, LinkAddress(link, rpc));
+  return std::vector<HostPort>{std::move(address)};
 }
 
 std::string DomainSocketPath(std::string pattern, const std::string& host, int port) {

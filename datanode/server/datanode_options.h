@@ -47,7 +47,8 @@ struct DatanodeOptions {
 // kInvalidArgument naming the key for what does not fit. May look up our own name.
 StatusOr<DatanodeOptions> ReadDatanodeOptions(const Configuration& conf);
 
-// That part of it which is `namenodes`.
+// That part of it which is `namenodes`: the one at tusk.namenode.link.address, else those that
+// fs.defaultFS stands for.
 StatusOr<std::vector<HostPort>> ReadNamenodeAddresses(const Configuration& conf);
 
 // "/run/dn_HOST_PORT" with both in place.

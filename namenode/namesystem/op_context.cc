@@ -52,8 +52,8 @@ Status OpContext::CheckSuperuser(const Caller& caller, const std::string& operat
 }
 
 StatusOr<ResolvedPath> OpContext::ResolveToRead(const std::string& path) const {
-  ASSIGN_OR_RETURN(const ParsedPath parsed, ParsePath(path));
-  return state.directory.Resolve(parsed);
+  ASSIGN_OR_RETURN(ParsedPath parsed, ParsePath(path));
+  return state.directory.Resolve(std::move(parsed));
 }
 
 StatusOr<ResolvedPath> OpContext::Resolve(const std::string& path) const {
@@ -64,10 +64,10 @@ StatusOr<ResolvedPath> OpContext::Resolve(const std::string& path) const {
 }
 
 StatusOr<ResolvedPath> OpContext::ResolveNew(const Caller& caller, const std::string& path) const {
-  ASSIGN_OR_RETURN(const ParsedPath parsed, ParsePath(path));
+  ASSIGN_OR_RETURN(ParsedPath parsed, ParsePath(path));
   if (path.find(kSnapshotList) != std::string::npos) RETURN_IF_ERROR(Resolve(path).status());
   RETURN_IF_ERROR(CheckNewPath(path, parsed, static_cast<size_t>(options_.max_component_length)));
-  ASSIGN_OR_RETURN(ResolvedPath resolved, state.directory.Resolve(parsed));
+  ASSIGN_OR_RETURN(ResolvedPath resolved, state.directory.Resolve(std::move(parsed)));
   if (!resolved.exists() && !resolved.inodes.back()->directory) {
     // Only a caller who can reach the file is told of it.
     resolved.components.resize(resolved.inodes.size() - 1);
@@ -151,10 +151,6 @@ void OpContext::Apply(TxId txid, const proto::edits::EditOp& op) {
   edit_events_.BeforeEdit(txid, op);
   const BlockChanges changes = ApplyCheckedEdit(op, &state);
   edit_events_.AfterEdit(txid, op);
-  if (op.has_set_xattr() &&
-      op.set_xattr().attribute().space() == static_cast<uint32_t>(XAttrNamespace::kSystem)) {
-    system_attributes_ = true;
-  }
   if (!changes.empty()) blocks_->Apply(changes);
   if (op.has_set_safe_mode()) ObeySafeMode();
   if (op.has_set_retired() && on_decisions_ != nullptr) Post(on_decisions_);

@@ -104,8 +104,6 @@ class OpContext {
   EventPage ReadEvents(TxId from) const EXCLUDES(mu);
   // Somebody follows the events, so more of them are kept from now on.
   void WatchEvents() const EXCLUDES(mu);
-  // False when no inode has an attribute of ops/system_attributes.h.
-  bool may_have_system_attributes() const { return system_attributes_; }
   void SetProtectedDirectories(ProtectedDirectories directories) EXCLUDES(mu);
 
   // What the operator has decided, as the log has it.
@@ -160,7 +158,6 @@ class OpContext {
   std::unique_ptr<EditLog> edit_log_;  // constant once the image is loaded
   EventHistory events_ GUARDED_BY(mu);
   EditEvents edit_events_ GUARDED_BY(mu);
-  std::atomic<bool> system_attributes_{false};
   std::function<void()> on_decisions_ GUARDED_BY(mu);
   std::atomic<bool> may_append_{false};  // changes under the lock
   std::atomic<bool> freeing_{false};     // a round is posted or running

@@ -1,5 +1,7 @@
 #include "namenode/namesystem/path.h"
 
+#include <algorithm>
+
 #include "common/base/text.h"
 #include "namenode/namesystem/arguments.h"
 
@@ -24,6 +26,8 @@ StatusOr<ParsedPath> ParsePath(std::string_view path) {
                                 Reason::kIllegalArgument);
   }
   ParsedPath parsed;
+  parsed.components.reserve(
+      std::min(kMaxPathDepth, static_cast<size_t>(std::ranges::count(path, '/'))));
   size_t at = 0;
   while (at < path.size()) {
     const size_t begin = path.find_first_not_of('/', at);

@@ -3,7 +3,6 @@
 #include "common/rpc/convert_hdfs.h"
 #include "common/rpc/exceptions.h"
 #include "namenode/namesystem/ops/inspection.h"
-#include "namenode/namesystem/ops/system_attributes.h"
 #include "namenode/rpc/service_methods.h"
 #include "proto/hadoop/client_namenode_admin.pb.h"
 #include "proto/hadoop/client_namenode_namespace.pb.h"
@@ -81,8 +80,7 @@ Status ListBatch(Namesystem* ns, const Caller& caller, const GetBatchedListingRe
     }
     after.clear();
     if (page.ok()) {
-      DirectoryListing& listing = **page;
-      ops::FillStoragePolicies(*ns, in.paths(index), listing.entries);
+      const DirectoryListing& listing = **page;
       AllToProto(listing.entries, part->mutable_partiallisting());
       entries += part->partiallisting_size();
       if (listing.remaining_entries > 0 && !listing.entries.empty()) {

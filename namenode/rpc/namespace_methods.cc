@@ -15,34 +15,10 @@ FsPermission Permission(const FsPermissionProto& from) {
   return {static_cast<uint16_t>(from.perm() & 01777)};
 }
 
-// It and its two entries are no inodes, but clients can list them.
-constexpr std::string_view kReservedFolder = "/.reserved";
-
-FileStatus ReservedStatus(const char* name, FsPermission permission) {
-  return {
-      .type = FileType::kDirectory, .name = name, .permission = permission, .file_id = InodeId(-1)};
-}
-
-DirectoryListing ReservedListing(const NamesystemOptions& options) {
-  DirectoryListing listing;
-  for (const char* const name : {".inodes", "raw"}) {
-    FileStatus& entry = listing.entries.emplace_back(ReservedStatus(name, {0770}));
-    entry.group = options.supergroup;
-    entry.modification_time_ms = entry.access_time_ms = options.creation_time_ms;
-  }
-  return listing;
-}
-
 template <class Response>
-Status PutStatus(const Namesystem& ns, const std::string& path,
-                 StatusOr<std::optional<FileStatus>> status, Response* out) {
+Status PutStatus(StatusOr<std::optional<FileStatus>> status, Response* out) {
   if (!status.ok()) return std::move(status).status();
-  if (status->has_value()) {
-    ops::FillStoragePolicies(ns, path, {&**status, 1});
-    ToProto(**status, out->mutable_fs());
-  } else if (path == kReservedFolder) {
-    ToProto(ReservedStatus("", {01770}), out->mutable_fs());
-  }
+  if (status->has_value()) ToProto(**status, out->mutable_fs());
   return Status::Ok();
 }
 
@@ -57,18 +33,18 @@ void AddReads(Namesystem* ns, CallTable* table) {
   table->Add<GetFileInfoRequestProto, GetFileInfoResponseProto>(
       {"getFileInfo", CallKind::kRead, "getfileinfo"},
       [ns](const Caller& caller, const auto& in, auto* out) {
-        return PutStatus(*ns, in.src(), ops::GetFileInfo(*ns, caller, in.src()), out);
+        return PutStatus(ops::GetFileInfo(*ns, caller, in.src()), out);
       });
   // There are no symbolic links: the link is the file.
   table->Add<GetFileLinkInfoRequestProto, GetFileLinkInfoResponseProto>(
       {"getFileLinkInfo", CallKind::kRead, "getfileinfo"},
       [ns](const Caller& caller, const auto& in, auto* out) {
-        return PutStatus(*ns, in.src(), ops::GetFileInfo(*ns, caller, in.src()), out);
+        return PutStatus(ops::GetFileInfo(*ns, caller, in.src()), out);
       });
   table->Add<GetLocatedFileInfoRequestProto, GetLocatedFileInfoResponseProto>(
       {"getLocatedFileInfo", CallKind::kRead, "open"},
       [ns](const Caller& caller, const auto& in, auto* out) {
-        return PutStatus(*ns, in.src(), ops::GetLocatedFileInfo(*ns, caller, in.src()), out);
+        return PutStatus(ops::GetLocatedFileInfo(*ns, caller, in.src()), out);
       });
   table->Add<GetListingRequestProto, GetListingResponseProto>(
       {"getListing", CallKind::kRead, "listStatus"},
@@ -76,10 +52,7 @@ void AddReads(Namesystem* ns, CallTable* table) {
         ASSIGN_OR_RETURN(
             std::optional<DirectoryListing> listing,
             ops::GetListing(*ns, caller, in.src(), in.startafter(), in.needlocation()));
-        if (in.src() == kReservedFolder) listing = ReservedListing(ns->options());
-        if (!listing.has_value()) return Status::Ok();
-        ops::FillStoragePolicies(*ns, in.src(), listing->entries);
-        ToProto(*listing, out->mutable_dirlist());
+        if (listing.has_value()) ToProto(*listing, out->mutable_dirlist());
         return Status::Ok();
       });
   table->Add<GetContentSummaryRequestProto, GetContentSummaryResponseProto>(

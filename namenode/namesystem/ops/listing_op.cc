@@ -2,21 +2,51 @@
 #include <algorithm>
 
 #include "namenode/namesystem/ops/shared.h"
+#include "namenode/namesystem/ops/system_attributes.h"
 
 namespace tusk::namenode::ops {
 namespace {
 
+// This folder and its two entries are no inodes, but clients can list them.
+constexpr std::string_view kReservedFolder = "/.reserved";
+
+FileStatus ReservedStatus(const char* name, FsPermission permission) {
+  return {
+      .type = FileType::kDirectory, .name = name, .permission = permission, .file_id = InodeId(-1)};
+}
+
+DirectoryListing ReservedListing(const NamesystemOptions& options) {
+  DirectoryListing listing;
+  for (const char* const name : {".inodes", "raw"}) {
+    FileStatus& entry = listing.entries.emplace_back(ReservedStatus(name, {0770}));
+    entry.group = options.supergroup;
+    entry.modification_time_ms = entry.access_time_ms = options.creation_time_ms;
+  }
+  return listing;
+}
+
 // No snapshot can be taken of what is in a snapshot, and ".snapshot" belongs to nobody.
-FileStatus StatusAt(const Directory& directory, const ResolvedPath& path, const Inode& inode,
-                    std::string_view name) {
+FileStatus StatusAt(const OpContext& ns, const ResolvedPath& path, const Inode& inode,
+                    std::string_view name, int32_t inherited_policy) REQUIRES_SHARED(ns.mu) {
   if (path.is_snapshot_list()) return {.type = FileType::kDirectory, .file_id = InodeId(-1)};
-  FileStatus status = directory.StatusOf(inode, name);
+  FileStatus status = ns.state.directory.StatusOf(inode, name);
   if (path.in_snapshots) status.flags &= ~kSnapshotEnabled;
+  status.storage_policy = StoragePolicyOf(ns, inode, inherited_policy);
   return status;
 }
 
-DirectoryListing ListSnapshotNames(const OpContext& ns, const Inode& inode,
+// The status of what the path leads to, if that exists.
+std::optional<FileStatus> StatusAt(const OpContext& ns, const ResolvedPath& path)
+    REQUIRES_SHARED(ns.mu) {
+  if (path.exists()) return StatusAt(ns, path, *path.last(), "", StoragePolicyAt(ns, path));
+  if (path.text == kReservedFolder) return ReservedStatus("", {01770});
+  return std::nullopt;
+}
+
+DirectoryListing ListSnapshotNames(const OpContext& ns, const ResolvedPath& path,
                                    const std::string& start_after) REQUIRES_SHARED(ns.mu) {
+  const Inode& inode = *path.last();
+  const int32_t policy = StoragePolicyAt(ns, path);
   DirectoryListing listing;
   if (!inode.snapshottable) return listing;
   const Snapshots& snapshots = ns.state.directory.snapshots();
@@ -27,6 +57,7 @@ DirectoryListing ListSnapshotNames(const OpContext& ns, const Inode& inode,
     if (root == nullptr) continue;  // Its record was lost from a damaged image.
     listing.entries.push_back(ns.state.directory.StatusOf(*root, at->first));
     listing.entries.back().flags &= ~kSnapshotEnabled;
+    listing.entries.back().storage_policy = StoragePolicyOf(ns, *root, policy);
   }
   listing.remaining_entries = static_cast<int32_t>(std::distance(at, names.end()));
   return listing;
@@ -40,13 +71,14 @@ DirectoryListing ListEntries(const OpContext& ns, const ResolvedPath& path,
   const Directory& directory = ns.state.directory;
   const Inode& inode = *path.last();
   const int32_t limit = ns.options().list_limit;
+  const int32_t policy = StoragePolicyAt(ns, path);
   DirectoryListing listing;
   int64_t locations = 0;
   directory.VisitChildren(path.snapshot, inode.id, start_after, [&](const Inode& child) {
     if (std::ssize(listing.entries) >= limit || locations >= limit) {
       return path.snapshot != nullptr && ++listing.remaining_entries < limit;
     }
-    listing.entries.push_back(StatusAt(directory, path, child, directory.NameOf(child)));
+    listing.entries.push_back(StatusAt(ns, path, child, directory.NameOf(child), policy));
     if (blocks == nullptr) return true;
     blocks->push_back(BlocksOf(ns, child, path));
     locations += static_cast<int64_t>(child.blocks.size()) * child.replication;
@@ -73,8 +105,7 @@ StatusOr<std::optional<FileStatus>> GetFileInfo(OpContext& ns, const Caller& cal
   // To the superuser a path that leads through a file is just missing, as in Hadoop.
   const PermissionChecker checker = ns.Checker(caller);
   if (!checker.may_do_anything()) RETURN_IF_ERROR(checker.CheckTraverse(*resolved));
-  if (!resolved->exists()) return std::optional<FileStatus>();
-  return std::optional(StatusAt(ns.state.directory, *resolved, *resolved->last(), ""));
+  return StatusAt(ns, *resolved);
 }
 
 StatusOr<std::optional<FileStatus>> GetLocatedFileInfo(OpContext& ns, const Caller& caller,
@@ -90,12 +121,10 @@ StatusOr<std::optional<FileStatus>> GetLocatedFileInfo(OpContext& ns, const Call
     }
     const PermissionChecker checker = ns.Checker(caller);
     if (!checker.may_do_anything()) RETURN_IF_ERROR(checker.CheckTraverse(*resolved));
-    if (!resolved->exists()) return status;
-    const Inode& inode = *resolved->last();
-    if (inode.is_file()) RETURN_IF_ERROR(checker.CheckPath(*resolved, FsAction::kRead));
-    status = StatusAt(ns.state.directory, *resolved, inode, "");
-    if (inode.directory) return status;
-    blocks = BlocksOf(ns, inode, *resolved);
+    status = StatusAt(ns, *resolved);
+    if (!status.has_value() || status->is_directory()) return status;
+    RETURN_IF_ERROR(checker.CheckPath(*resolved, FsAction::kRead));
+    blocks = BlocksOf(ns, *resolved->last(), *resolved);
   }
   status->locations = Locate(ns, caller, blocks, 0, INT64_MAX);
   return status;
@@ -116,16 +145,16 @@ StatusOr<std::optional<DirectoryListing>> GetListing(OpContext& ns, const Caller
     }
     const PermissionChecker checker = ns.Checker(caller);
     RETURN_IF_ERROR(checker.CheckTraverse(*resolved));
+    if (resolved->text == kReservedFolder) return std::optional(ReservedListing(ns.options()));
     if (!resolved->exists()) return std::optional<DirectoryListing>();
-    const Directory& directory = ns.state.directory;
     const Inode& inode = *resolved->last();
     if (inode.is_file()) {
-      listing.entries.push_back(directory.StatusOf(inode, ""));
+      listing.entries.push_back(StatusAt(ns, *resolved, inode, "", StoragePolicyAt(ns, *resolved)));
       if (need_location) blocks.push_back(BlocksOf(ns, inode, *resolved));
     } else {
       RETURN_IF_ERROR(checker.CheckPath(*resolved, FsAction::kReadExecute));
       listing = resolved->is_snapshot_list()
-                    ? ListSnapshotNames(ns, inode, start_after)
+                    ? ListSnapshotNames(ns, *resolved, start_after)
                     : ListEntries(ns, *resolved, start_after, need_location ? &blocks : nullptr);
     }
   }

@@ -2,12 +2,11 @@
 // client sees or sets: storage policies, and a rolling upgrade. Their edit is SetXAttr, so earlier
 // releases keep them without knowing them.
 //
-// Threads: thread-safe. Each function takes the context's lock itself.
+// Threads: thread-safe. A function takes the context's lock itself, unless it requires it.
 #pragma once
 
 #include <cstdint>
 #include <optional>
-#include <span>
 #include <string>
 
 #include "namenode/namesystem/op_context.h"
@@ -17,10 +16,11 @@ namespace tusk::namenode::ops {
 // The id 0 takes the policy away.
 Status SetStoragePolicy(OpContext& ns, const Caller& caller, const std::string& path, int32_t id)
     EXCLUDES(ns.mu);
-// Enters the policy, their own or an inherited one, into the status of `path` or those of its
-// entries. It does not take the lock in a namespace that has never had a policy.
-void FillStoragePolicies(const OpContext& ns, const std::string& path,
-                         std::span<FileStatus> statuses) EXCLUDES(ns.mu);
+// The inode's own policy, else the one that it inherits.
+int32_t StoragePolicyOf(const OpContext& ns, const Inode& inode, int32_t inherited)
+    REQUIRES_SHARED(ns.mu);
+// The policy of what the path leads to; 0 if neither that nor a directory above it has one.
+int32_t StoragePolicyAt(const OpContext& ns, const ResolvedPath& path) REQUIRES_SHARED(ns.mu);
 // Whether the caller may give the directory an erasure coding policy.
 Status CheckMaySetCodingPolicy(const OpContext& ns, const Caller& caller, const std::string& path)
     EXCLUDES(ns.mu);

@@ -50,30 +50,16 @@ Status SetStoragePolicy(OpContext& ns, const Caller& caller, const std::string& 
                          id == 0 ? std::nullopt : std::optional<int64_t>(id));
 }
 
-void FillStoragePolicies(const OpContext& ns, const std::string& path,
-                         std::span<FileStatus> statuses) {
-  if (!ns.may_have_system_attributes()) return;
-  ReaderLock lock(ns.mu);
-  const StatusOr<ResolvedPath> resolved = ns.ResolveToRead(path);
-  if (!resolved.ok() || !resolved->exists()) return;
-  const Directory& directory = ns.state.directory;
-  const auto policy_of = [&directory](const Inode* inode, int32_t inherited) {
-    if (inode == nullptr) return inherited;
-    return static_cast<int32_t>(
-        SystemNumber(directory, *inode, kStoragePolicyAttribute).value_or(inherited));
-  };
+int32_t StoragePolicyOf(const OpContext& ns, const Inode& inode, int32_t inherited) {
+  if (!inode.has_extras) return inherited;
+  return static_cast<int32_t>(
+      SystemNumber(ns.state.directory, inode, kStoragePolicyAttribute).value_or(inherited));
+}
+
+int32_t StoragePolicyAt(const OpContext& ns, const ResolvedPath& path) {
   int32_t policy = 0;
-  for (const Inode* const inode : resolved->inodes) policy = policy_of(inode, policy);
-  const Inode& last = *resolved->last();
-  for (FileStatus& status : statuses) {
-    const Inode* entry = nullptr;
-    if (!status.name.empty() && last.directory && !resolved->is_snapshot_list()) {
-      entry = resolved->snapshot != nullptr
-                  ? directory.ChildIn(*resolved->snapshot, last.id, status.name)
-                  : directory.Child(last, status.name);
-    }
-    status.storage_policy = policy_of(entry, policy);
-  }
+  for (const Inode* const inode : path.inodes) policy = StoragePolicyOf(ns, *inode, policy);
+  return policy;
 }
 
 Status CheckMaySetCodingPolicy(const OpContext& ns, const Caller& caller, const std::string& path) {

@@ -23,9 +23,10 @@ class SystemAttributesTest : public NamesystemTest {
     Restart();
   }
   int32_t PolicyOf(const std::string& path, const std::string& entry = "") {
-    FileStatus status{.name = entry};
-    ops::FillStoragePolicies(*ns_, path, {&status, 1});
-    return status.storage_policy;
+    if (entry.empty()) return ops::GetFileInfo(*ns_, Super(), path)->value().storage_policy;
+    const DirectoryListing listing = ops::GetListing(*ns_, Super(), path, "", false)->value();
+    const auto found = std::ranges::find(listing.entries, entry, &FileStatus::name);
+    return found == listing.entries.end() ? -1 : found->storage_policy;
   }
 };
 
