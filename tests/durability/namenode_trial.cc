@@ -177,7 +177,9 @@ class Trial : public OneThreadNamesystem {
         if (env_.failed()) return false;
         continue;  // a checkpoint has run, with steps inside
       }
+      const bool restarts = scenario_[next_].kind == Kind::kRestart;
       DoStep(next_++);
+      if (restarts && env_.failed()) return false;  // There may be no NameNode now.
       LetBackgroundRun(next_);
       if (env_.failed()) return false;
     }
