@@ -13,6 +13,7 @@
 #include "common/config/core_keys.h"
 #include "common/config/hdfs_keys.h"
 #include "common/config/yarn_keys.h"
+#include "common/io/env.h"
 #include "common/net/socket.h"
 #include "common/testing/status_matchers.h"
 #include "common/testing/temp_dir.h"
@@ -166,6 +167,23 @@ TEST(SiteFilesTest, TheFolderHoldsASecretForItsOwnerAlone) {
   EXPECT_EQ(info.st_mode & 0777, 0600u);
   ASSERT_OK_AND_ASSIGN(const Configuration conf, Configuration::Load(paths.conf));
   EXPECT_EQ(*conf.Get(keys::kClusterSecretFile), paths.secret);
+}
+
+TEST(SiteFilesTest, AKeyThatWasAddedByHandStaysAndOneOfAnEarlierStartGoes) {
+  TempDir dir;
+  ClusterOptions options = Options(dir.path());
+  ASSERT_OK(WriteConfFolder(options));
+  ASSERT_OK(SaveOptions(options));
+  const std::string folder = ClusterPaths(dir.path()).conf;
+  Configuration edited;
+  ASSERT_OK(edited.AddFile(folder + "/core-site.xml"));
+  edited.Set("fs.protected.directories", "/kept");
+  ASSERT_OK(Env::Posix()->WriteFileAtomically(folder + "/core-site.xml", edited.ToXml()));
+  options.ha = true;
+  ASSERT_OK(WriteConfFolder(options));
+  ASSERT_OK_AND_ASSIGN(const Configuration conf, Configuration::Load(folder));
+  EXPECT_EQ(conf.All().at("fs.protected.directories"), "/kept");
+  EXPECT_FALSE(conf.IsSet("dfs.namenode.rpc-address"));
 }
 
 TEST(SiteFilesTest, OptionsAreRemembered) {

@@ -1,6 +1,7 @@
 #include "cli/commands/cluster/site_files.h"
 
 #include <algorithm>
+#include <cstdio>
 #include <variant>
 
 #include "common/base/hex.h"
@@ -8,6 +9,7 @@
 #include "common/base/text.h"
 #include "common/config/configuration.h"
 #include "common/config/default_xml.h"
+#include "common/config/hadoop_xml.h"
 #include "common/io/env.h"
 #include "yarnlite/api/machine.h"
 
@@ -117,6 +119,32 @@ Status MakeSecret(const std::string& path) {
   return env->WriteFileAtomically(path, ToHex(SecureRandomBytes(32)) + "\n", 0600);
 }
 
+// Returns the site file `wanted`, with the keys that somebody has added to the one at `path`.
+// `written` is what the last start put there. A key that `start` sets cannot be kept, which is said.
+StatusOr<std::string> WithAddedKeys(const std::string& path, const std::string& written,
+                                    const std::string& wanted) {
+  if (!Env::Posix()->Exists(path)) return wanted;
+  ASSIGN_OR_RETURN(const std::string text, Env::Posix()->ReadFile(path));
+  if (text == written) return wanted;
+  const StatusOr<std::vector<XmlProperty>> found = ParseHadoopXml(text, path);
+  RETURN_IF_ERROR(found.status().WithContext("mend or delete this site file"));
+  ASSIGN_OR_RETURN(const std::vector<XmlProperty> before, ParseHadoopXml(written, path));
+  ASSIGN_OR_RETURN(std::vector<XmlProperty> all, ParseHadoopXml(wanted, path));
+  for (const XmlProperty& key : *found) {
+    const auto was = std::ranges::find(before, key.name, &XmlProperty::name);
+    const auto is = std::ranges::find(all, key.name, &XmlProperty::name);
+    if (is == all.end()) {
+      if (was == before.end()) all.push_back(key);
+    } else if (was != before.end() && was->value != key.value && is->value != key.value &&
+               is->value.find('/') == std::string::npos) {
+      // Paths are left out, because they all change when the cluster's folder is moved.
+      std::fprintf(stderr, "tusk cluster: %s in %s is %s again; to change it, start with -D\n",
+                   key.name.c_str(), path.c_str(), is->value.c_str());
+    }
+  }
+  return FormatHadoopXml(all, "");
+}
+
 }  // namespace
 
 std::map<std::string, std::string> SiteFiles(const ClusterOptions& options) {
@@ -164,8 +192,12 @@ Status WriteConfFolder(const ClusterOptions& options) {
     racks += WorkerAddress(i) + " " + WorkerRack(options, i) + "\n";
   }
   RETURN_IF_ERROR(env->WriteFileAtomically(paths.rack_table, racks));
-  for (const auto& [file, text] : SiteFiles(options)) {
-    RETURN_IF_ERROR(env->WriteFileAtomically(JoinPath(paths.conf, file), text));
+  ASSIGN_OR_RETURN(const std::optional<ClusterOptions> former, LoadOptions(options.dir));
+  const std::map<std::string, std::string> written = SiteFiles(former.value_or(options));
+  for (const auto& [file, wanted] : SiteFiles(options)) {
+    const std::string path = JoinPath(paths.conf, file);
+    ASSIGN_OR_RETURN(const std::string text, WithAddedKeys(path, written.at(file), wanted));
+    RETURN_IF_ERROR(env->WriteFileAtomically(path, text));
   }
   return Status::Ok();
 }

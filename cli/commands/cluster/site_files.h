@@ -18,7 +18,8 @@ std::map<std::string, std::string> SiteFiles(const ClusterOptions& options);
 // unknown key of our own, a key that differs from worker to worker.
 Status CheckOverrides(const ClusterOptions& options);
 
-// Writes site files, rack table and, the first time, the cluster's secret (mode 0600).
+// Writes site files, rack table and, the first time, the cluster's secret (mode 0600). Keys that
+// were added to a site file by hand stay. Call it before SaveOptions.
 Status WriteConfFolder(const ClusterOptions& options);
 
 // What an earlier `start` was given; nullopt when there was none.
