@@ -31,9 +31,12 @@ StatusOr<std::string> UriOf(const hdfsBuilder& builder, const Configuration& con
   ASSIGN_OR_RETURN(const UriParts parts, ParseUri(uri));
   if (name == "default" || (parts.scheme == "hdfs" && parts.authority.empty())) {
     ASSIGN_OR_RETURN(std::string default_fs, configuration.Get(keys::kDefaultFs));
-    if (name == "default" || default_fs.starts_with("hdfs:")) return default_fs;
-    return InvalidArgumentError("Incomplete HDFS URI, no host: " + uri +
-                                "; name the NameNode, or set HADOOP_CONF_DIR");
+    // fsspec asks for "default" when it is given hdfs:///, and must not get the local disk for it.
+    const bool is_configured = configuration.IsSet(keys::kDefaultFs.name);
+    if ((name == "default" && is_configured) || default_fs.starts_with("hdfs:")) return default_fs;
+    return InvalidArgumentError(
+        "Incomplete HDFS URI, no host: " + (name == "default" ? "hdfs:///" : uri) +
+        "; name the NameNode, or set HADOOP_CONF_DIR");
   }
   if (builder.port == 0) return uri;
   const std::string port = std::to_string(builder.port);

@@ -38,6 +38,10 @@ mkdir -p hadoop/lib/native
 cp "$build/lib/no-jvm/libjvm.so" hadoop/lib/native/libhdfs.so
 expect_equal "$(HADOOP_HOME=$scratch/hadoop python3 page.py)" 7
 expect_equal "$(grep -v tusk page.py | ARROW_LIBHDFS_DIR=$build/lib/native JAVA_HOME=$build/lib/no-jvm python3)" 7
+# Without site files, hdfs:/// must not mean the local disk.
+expect_failure env -u HADOOP_CONF_DIR python3 - <<<"$(sed "s|/tmp/sales|$scratch/sales|" page.py)"
+expect_contains "$failure" "name the NameNode, or set HADOOP_CONF_DIR"
+[ ! -e "$scratch/sales.parquet" ] || fail "pandas wrote to the local disk"
 
 need_java_server
 hdfs dfs -mkdir /full
