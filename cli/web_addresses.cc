@@ -4,16 +4,18 @@
 
 #include "client/client_options.h"
 #include "common/config/hdfs_keys.h"
+#include "common/config/key_suffix.h"
 
 namespace tusk::cli {
 
 StatusOr<std::vector<HostPort>> WebAddresses(const Configuration& conf,
                                              const std::string& authority) {
+  const std::string nameservice = WithoutPortOfNameservice(conf, authority);
   ASSIGN_OR_RETURN(const std::vector<RpcAddress> namenodes, client::NameNodesOf(conf, authority));
   std::vector<std::string> configured;
-  ASSIGN_OR_RETURN(const auto ids, conf.GetRaw("dfs.ha.namenodes." + authority));
+  ASSIGN_OR_RETURN(const auto ids, conf.GetRaw("dfs.ha.namenodes." + nameservice));
   for (const std::string& id : SplitList(ids.value_or(""))) {
-    const std::string key = "dfs.namenode.http-address." + authority + "." + id;
+    const std::string key = "dfs.namenode.http-address." + nameservice + "." + id;
     ASSIGN_OR_RETURN(const auto address, conf.GetRaw(key));
     if (!address) return InvalidArgumentError(key + " is not set");
     configured.push_back(*address);

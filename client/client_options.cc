@@ -6,6 +6,7 @@
 #include "common/config/configuration.h"
 #include "common/config/core_keys.h"
 #include "common/config/hdfs_keys.h"
+#include "common/config/key_suffix.h"
 #include "common/datatransfer/time_out.h"
 #include "common/net/host_port.h"
 #include "common/protocol/permission.h"
@@ -130,8 +131,9 @@ StatusOr<RpcAddress> AddressOf(const std::string& text, int default_port) {
 
 // `address_key` says which of a NameNode's addresses is meant.
 StatusOr<std::vector<RpcAddress>> AddressesOf(const Configuration& configuration,
-                                              const std::string& authority,
+                                              const std::string& given,
                                               const std::string& address_key, int default_port) {
+  const std::string authority = WithoutPortOfNameservice(configuration, given);
   ASSIGN_OR_RETURN(const auto ids, configuration.GetRaw("dfs.ha.namenodes." + authority));
   std::vector<RpcAddress> namenodes;
   if (!ids || ids->empty()) {

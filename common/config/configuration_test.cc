@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <fstream>
 
+#include "common/config/key_suffix.h"
 #include "common/config/mapred_keys.h"
 #include "common/config/site_warnings.h"
 #include "common/testing/status_matchers.h"
@@ -246,6 +247,16 @@ TEST(ConfigurationTest, OverridesNeedAKeyAndAnEqualsSign) {
   EXPECT_THAT(conf.AddOverride("=x"), HasCode(Code::kInvalidArgument));
   EXPECT_OK(conf.AddOverride("test.text="));
   EXPECT_EQ(*conf.Get(kText), "");
+}
+
+TEST(ConfigurationTest, ANameserviceMayBeNamedWithTheDefaultPort) {
+  Configuration conf;
+  conf.Set("dfs.ha.namenodes.ns1", "a,b");
+  EXPECT_EQ(WithoutPortOfNameservice(conf, "ns1:8020"), "ns1");
+  EXPECT_EQ(WithoutPortOfNameservice(conf, "ns1:9000"), "ns1:9000");
+  EXPECT_EQ(WithoutPortOfNameservice(conf, "host:8020"), "host:8020");
+  conf.Set("dfs.namenode.rpc-address.ns1.a", "ns1:8020");
+  EXPECT_EQ(WithoutPortOfNameservice(conf, "ns1:8020"), "ns1:8020");
 }
 
 TEST(ConfigurationTest, AsASiteFileItReadsBackTheSame) {

@@ -82,6 +82,17 @@ std::vector<SuffixedKey> SuffixedKeys(const Configuration& configuration) {
   return found;
 }
 
+std::string WithoutPortOfNameservice(const Configuration& configuration,
+                                     const std::string& authority) {
+  if (!authority.ends_with(":8020") && !authority.ends_with(":9870")) return authority;
+  const std::string name = authority.substr(0, authority.rfind(':'));
+  // A nameservice may be called like the host of one of its NameNodes.
+  for (const auto& [key, address] : configuration.ForPrefix("dfs.namenode.")) {
+    if (address == authority) return authority;
+  }
+  return configuration.IsSet(std::string(kIdsPrefix) + name) ? name : authority;
+}
+
 void ApplySuffixedKeys(const std::string& nameservice, const std::string& namenode,
                        Configuration* configuration) {
   const std::vector<SuffixedKey> all = SuffixedKeys(*configuration);

@@ -23,6 +23,11 @@ struct SuffixedKey {
 // them, as far as they can be told from other keys.
 std::vector<SuffixedKey> SuffixedKeys(const Configuration& configuration);
 
+// Hadoop lets a URI name a nameservice with the default port, as in hdfs://ns1:8020, and pyarrow
+// always adds one. This takes such a port away, and leaves any other authority as it is.
+std::string WithoutPortOfNameservice(const Configuration& configuration,
+                                     const std::string& authority);
+
 // Sets each key that is meant for this NameNode under its base name. One for the NameNode goes
 // before one for its nameservice.
 void ApplySuffixedKeys(const std::string& nameservice, const std::string& namenode,

@@ -6,6 +6,7 @@
 #include "common/config/configuration.h"
 #include "common/config/core_keys.h"
 #include "common/config/engine_keys.h"
+#include "common/config/key_suffix.h"
 #include "common/config/namenode_keys.h"
 #include "common/config/yarn_keys.h"
 #include "common/http/http_message.h"
@@ -86,8 +87,9 @@ ClusterLinks ClusterLinks::Read(const Configuration& conf, bool has_yarn) {
   ClusterLinks links;
   // This is either the name of a nameservice or the address of the only NameNode.
   const auto default_fs = ParseUri(ValueOf(conf, keys::kDefaultFs.name));
-  const std::string authority =
-      default_fs.ok() && default_fs->scheme == "hdfs" ? default_fs->authority : "";
+  const std::string authority = default_fs.ok() && default_fs->scheme == "hdfs"
+                                    ? WithoutPortOfNameservice(conf, default_fs->authority)
+                                    : "";
   const std::vector<std::string> nameservices = SplitList(ValueOf(conf, "dfs.nameservices"));
   const std::string nameservice =
       authority.empty() && !nameservices.empty() ? nameservices.front() : authority;

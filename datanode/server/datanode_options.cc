@@ -6,6 +6,7 @@
 #include "common/base/log.h"
 #include "common/config/core_keys.h"
 #include "common/config/hdfs_keys.h"
+#include "common/config/key_suffix.h"
 #include "common/datatransfer/time_out.h"
 #include "common/io/directory_mode.h"
 #include "common/net/own_host.h"
@@ -147,7 +148,7 @@ StatusOr<std::vector<HostPort>> ReadNamenodeAddresses(const Configuration& conf)
       return InvalidArgumentError("no NameNode configured: fs.defaultFS is " + uri +
                                   ", expected hdfs://host:port");
     }
-    rpc = parts.authority;
+    rpc = WithoutPortOfNameservice(conf, parts.authority);
     const std::string ids_key = "dfs.ha.namenodes." + rpc;
     ASSIGN_OR_RETURN(const std::optional<std::string> ids, conf.GetRaw(ids_key));
     if (ids) return AddressesOfNameservice(conf, rpc, SplitList(*ids), link);

@@ -58,7 +58,9 @@ StatusOr<std::vector<std::string>> Names(const Configuration& conf) {
   if (!names.empty()) return names;
   ASSIGN_OR_RETURN(const std::string default_fs, conf.Get(keys::kDefaultFs));
   const auto uri = ParseUri(default_fs);
-  if (uri.ok() && !uri->authority.empty()) names.push_back(uri->authority);
+  if (uri.ok() && !uri->authority.empty()) {
+    names.push_back(WithoutPortOfNameservice(conf, uri->authority));
+  }
   return names;
 }
 
@@ -91,7 +93,8 @@ StatusOr<std::vector<Candidate>> Candidates(const Configuration& conf, const std
 StatusOr<std::vector<Nameservice::Namenode>> NamenodesOfDefaultFs(const Configuration& conf) {
   ASSIGN_OR_RETURN(const std::string default_fs, conf.Get(keys::kDefaultFs));
   ASSIGN_OR_RETURN(const auto uri, ParseUri(default_fs));
-  ASSIGN_OR_RETURN(auto namenodes, ReadNamenodes(conf, uri.authority));
+  ASSIGN_OR_RETURN(auto namenodes,
+                   ReadNamenodes(conf, WithoutPortOfNameservice(conf, uri.authority)));
   if (!namenodes.empty()) return namenodes;
   ASSIGN_OR_RETURN(const HostPort rpc, ParseHostPort(uri.authority, kRpcPort));
   ASSIGN_OR_RETURN(const auto configured, conf.GetRaw(keys::kNameNodeLinkAddress.name));

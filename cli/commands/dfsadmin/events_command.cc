@@ -17,6 +17,23 @@ namespace {
 
 constexpr Duration kEventPollInterval = std::chrono::milliseconds(200);
 
+// A follower outlasts a restart of the NameNode, however long that takes.
+StatusOr<EventList> EventsFrom(EventStub& namenode, int64_t next, bool follow) {
+  const std::string position = "-after " + std::to_string(next - 1);
+  for (bool told = false;; told = true) {
+    StatusOr<EventList> list = namenode.EventsFrom(next);
+    if (list.ok()) return list;
+    if (!follow || list.status().code() != Code::kUnavailable) {
+      return list.status().WithContext("go on with " + position);
+    }
+    if (!told) {
+      std::fprintf(stderr, "events: waiting for the NameNode at %s: %s\n", position.c_str(),
+                   list.status().message().c_str());
+    }
+    std::this_thread::sleep_for(kEventPollInterval);
+  }
+}
+
 // Without `after` it begins with the oldest events that are kept, or with `follow` at the next one.
 Status PrintEvents(EventStub& namenode, std::optional<int64_t> after, bool follow) {
   ASSIGN_OR_RETURN(const int64_t current, namenode.CurrentTxid());
@@ -27,7 +44,7 @@ Status PrintEvents(EventStub& namenode, std::optional<int64_t> after, bool follo
   if (follow && !after.has_value()) after = current;
   while (follow || after.value_or(0) < current) {
     const int64_t next = after.value_or(0) + 1;
-    ASSIGN_OR_RETURN(const EventList list, namenode.EventsFrom(next));
+    ASSIGN_OR_RETURN(const EventList list, EventsFrom(namenode, next, follow));
     if (list.last_txid < next) {
       if (!follow && !after.has_value()) break;
       std::this_thread::sleep_for(kEventPollInterval);

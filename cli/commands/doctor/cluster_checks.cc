@@ -54,7 +54,8 @@ Status CheckDfs(const Configuration& conf, std::vector<Daemon>* daemons, Finding
   if (uri.scheme != "hdfs") return Status::Ok();
   // Their pages matter most when none of them serves.
   if (const auto pages = WebAddresses(conf, uri.authority); pages.ok()) {
-    ASSIGN_OR_RETURN(const auto listed, conf.GetRaw("dfs.ha.namenodes." + uri.authority));
+    ASSIGN_OR_RETURN(const auto listed, conf.GetRaw("dfs.ha.namenodes." +
+                                                    WithoutPortOfNameservice(conf, uri.authority)));
     const std::vector<std::string> ids = SplitList(listed.value_or(""));
     for (size_t i = 0; i < pages->size(); ++i)
       daemons->push_back({i < ids.size() ? "NameNode " + ids[i] : "NameNode", (*pages)[i]});
@@ -128,7 +129,8 @@ int CheckJournals(const Configuration& conf, Findings* findings) {
   const auto default_fs = ParseUri(conf.Get(keys::kDefaultFs).value_or(""));
   std::string quorum = conf.Get(keys::kSharedEditsDir).value_or("");
   for (const SuffixedKey& key : SuffixedKeys(conf)) {
-    const bool ours = default_fs.ok() && key.nameservice == default_fs->authority;
+    const bool ours =
+        default_fs.ok() && key.nameservice == WithoutPortOfNameservice(conf, default_fs->authority);
     if (ours && key.names_a_namenode && key.base == keys::kSharedEditsDir.name) quorum = key.value;
   }
   if (quorum.empty()) return 0;
