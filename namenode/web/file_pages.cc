@@ -254,8 +254,11 @@ void AddFilePages(HttpServer* server, const NamenodeView& view, const WebOptions
                         "/" + JoinWith(SplitNonEmpty(request.Query("path"), '/'), "/"),
                         user.empty() ? options.service.default_user : user};
       const StatusOr<Content> content = make(visit);
-      const Content shown =
-          content.value_or({file_pages::GoToForm(visit) + HtmlAlert(content.status().message())});
+      const std::string problem = content.status().reason() == Reason::kStandby
+                                      ? "This NameNode is a standby. The active one shows the "
+                                        "files: its link is at the top."
+                                      : content.status().message();
+      const Content shown = content.value_or({file_pages::GoToForm(visit) + HtmlAlert(problem)});
       HttpResponse response = HttpResponse::Html(
           HtmlPage(links.Header(request, ClusterPart::kFiles), BaseName(visit.path),
                    file_pages::Trail(visit) + shown.body, shown.refresh_seconds));

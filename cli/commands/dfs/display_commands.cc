@@ -92,7 +92,8 @@ Status PrintText(const PathItem& item, bool verify) {
   if (head.starts_with("SEQ")) return PrintSequenceFile(file.get(), head);
   if (head.starts_with("Obj\x01")) {
     return PrintAvroFile([&file](char* to, size_t most) { return file->Read(to, most); },
-                         &WriteStdout);
+                         &WriteStdout)
+        .WithContext("`" + item.text + "'");
   }
   const CompressionFormat format = FormatOf(item, head);
   // An empty file is no stream of any format, and has no text either.
