@@ -119,10 +119,8 @@ FsStats BlockManager::Stats() const {
   stats.under_replicated = static_cast<int64_t>(work_.needed().low_redundancy());
   stats.corrupt_blocks = static_cast<int64_t>(replicas_.corrupt().blocks());
   stats.missing_blocks = work_.begun() ? replicas_.complete() - replicas_.available() : 0;
-  for (const BlockId block : work_.needed().All(Urgency::kNoReplica)) {
-    const RecordIndex index = replicas_.Find(block);
-    if (index != kNoIndex && replicas_[index].replication == 1) ++stats.missing_repl_one_blocks;
-  }
+  stats.missing_repl_one_blocks =
+      static_cast<int64_t>(work_.needed().missing_with_replication_one());
   stats.pending_deletion_blocks = static_cast<int64_t>(work_.deletions().size());
   stats.blocks_in_future = held_.Total().bytes;
   stats.highest_priority_low_redundancy_blocks =

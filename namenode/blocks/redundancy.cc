@@ -62,8 +62,10 @@ void Redundancy::Review(RecordIndex index, const std::string& delete_hint) {
   // With none at all it waits for its pipeline, or for a recovery.
   const bool copied = complete || counts.readable() > 0;
   if (copied && (counts.live + pending < record.replication || misplaced)) {
-    needed_.Put(id, RedundancyQueue::Judge(counts.live, counts.excess + counts.leaving(),
-                                           record.replication));
+    needed_.Put(
+        id,
+        RedundancyQueue::Judge(counts.live, counts.excess + counts.leaving(), record.replication),
+        record.replication == 1);
   } else {
     needed_.Remove(id);
   }

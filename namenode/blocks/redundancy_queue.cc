@@ -11,16 +11,18 @@ Urgency RedundancyQueue::Judge(int32_t live, int32_t leaving, int32_t expected) 
   return live * 3 < expected ? Urgency::kVeryLow : Urgency::kLow;
 }
 
-void RedundancyQueue::Put(BlockId block, Urgency urgency) {
+void RedundancyQueue::Put(BlockId block, Urgency urgency, bool replication_one) {
+  const bool counted = replication_one && urgency == Urgency::kNoReplica;
   const auto it = where_.find(block);
   if (it != where_.end()) {
-    if (it->second.urgency == urgency) return;
+    if (it->second.urgency == urgency && it->second.missing_with_replication_one == counted) return;
     Remove(block);
   }
   const uint64_t number = next_number_++;
   levels_[static_cast<size_t>(urgency)].emplace(number, block);
   ++sizes_[static_cast<size_t>(urgency)];
-  where_.emplace(block, Place{urgency, number});
+  if (counted) ++missing_with_replication_one_;
+  where_.emplace(block, Place{urgency, counted, number});
 }
 
 void RedundancyQueue::Remove(BlockId block) {
@@ -28,6 +30,7 @@ void RedundancyQueue::Remove(BlockId block) {
   if (it == where_.end()) return;
   LineOf(it->second).erase(it->second.number);
   --sizes_[static_cast<size_t>(it->second.urgency)];
+  if (it->second.missing_with_replication_one) --missing_with_replication_one_;
   where_.erase(it);
 }
 
@@ -64,14 +67,6 @@ std::vector<BlockId> RedundancyQueue::Deferred(size_t limit) const {
   std::vector<BlockId> blocks;
   for (auto it = deferred_.begin(); it != deferred_.end() && blocks.size() < limit; ++it) {
     blocks.push_back(it->second);
-  }
-  return blocks;
-}
-
-std::vector<BlockId> RedundancyQueue::All(Urgency urgency) const {
-  std::vector<BlockId> blocks;
-  for (const auto& [number, block] : levels_[static_cast<size_t>(urgency)]) {
-    blocks.push_back(block);
   }
   return blocks;
 }

@@ -31,7 +31,8 @@ class RedundancyQueue {
   static Urgency Judge(int32_t live, int32_t leaving, int32_t expected);
 
   // Adds the block or moves it to another level; its place in a level it is in already stays.
-  void Put(BlockId block, Urgency urgency);
+  // `replication_one`: the block is meant to have a single replica.
+  void Put(BlockId block, Urgency urgency, bool replication_one = false);
   void Remove(BlockId block);
   bool Contains(BlockId block) const { return where_.count(block) != 0; }
 
@@ -45,17 +46,19 @@ class RedundancyQueue {
   // Up to `limit` deferred ones, longest deferred first.
   std::vector<BlockId> Deferred(size_t limit) const;
 
-  std::vector<BlockId> All(Urgency urgency) const;
   std::vector<BlockId> All() const;
   size_t size(Urgency urgency) const { return sizes_[static_cast<size_t>(urgency)]; }
   // Without kNoReplica.
   size_t low_redundancy() const { return where_.size() - size(Urgency::kNoReplica); }
   size_t size() const { return where_.size(); }
+  // Those of kNoReplica that are meant to have a single replica.
+  size_t missing_with_replication_one() const { return missing_with_replication_one_; }
 
  private:
   using Line = std::map<uint64_t, BlockId>;  // by number
   struct Place {
     Urgency urgency;
+    bool missing_with_replication_one;
     uint64_t number;
     bool deferred = false;
   };
@@ -69,6 +72,7 @@ class RedundancyQueue {
   Line deferred_;
   std::unordered_map<BlockId, Place> where_;
   uint64_t next_number_ = 1;
+  size_t missing_with_replication_one_ = 0;
 };
 
 }  // namespace tusk::namenode

@@ -463,6 +463,24 @@ TEST_F(RedundancyTest, WhenAllReplicasAreCorruptTheyAreGivenOutAndMarkedSo) {
   EXPECT_THAT(commander_.Take<InvalidateBlocks>(), IsEmpty());  // bad bytes beat no bytes
 }
 
+TEST_F(RedundancyTest, MissingBlocksWithReplicationOneAreCountedAsTheyChange) {
+  const Block lone = Complete(1, {1}, 1);
+  const Block other = Complete(2, {1}, 2);
+  Deleted(1, lone);
+  Deleted(1, other);
+  EXPECT_EQ(blocks_.Stats().missing_blocks, 2);
+  EXPECT_EQ(blocks_.Stats().missing_repl_one_blocks, 1);
+  SetReplication({other.id}, 1);
+  EXPECT_EQ(blocks_.Stats().missing_repl_one_blocks, 2);
+  SetReplication({lone.id}, 3);
+  EXPECT_EQ(blocks_.Stats().missing_repl_one_blocks, 1);
+  Received(2, other);
+  EXPECT_EQ(blocks_.Stats().missing_repl_one_blocks, 0);
+  SetReplication({lone.id}, 1);
+  Remove({lone.id});
+  EXPECT_EQ(blocks_.Stats().missing_repl_one_blocks, 0);
+}
+
 TEST_F(RedundancyTest, AReplicaOfAnotherLengthOrOlderStampIsCorruptWhenReported) {
   const Block block = Complete(1, {1, 2}, 2);
   Received(3, BlockOf(1, 1001, 17));

@@ -4,7 +4,6 @@
 //
 // Without these it runs until SIGTERM. Exit 0: stopped, or done; 1: one line on stderr says why
 // not.
-#include <malloc.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
@@ -240,9 +239,6 @@ int main(int argc, char** argv) {
   }
   // One that has executed itself again would be called "exe" in ps and pkill.
   ::prctl(PR_SET_NAME, "tusk-namenode");
-  // The C library would put off merging small freed pieces, and then merge those of a whole deleted
-  // tree at once, under the namesystem's lock.
-  ::mallopt(M_MXFAST, 0);
   return tusk::DaemonMain(argc, argv,
                           {"tusk-namenode", tusk::namenode::kUsage, &tusk::namenode::Run});
 }
