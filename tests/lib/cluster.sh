@@ -104,10 +104,18 @@ alive() {
   state=$(sed -n 's/.*) \(.\) .*/\1/p' "/proc/$1/stat" 2>/dev/null) && [ -n "$state" ] && [ "$state" != Z ]
 }
 
-# kill -9, and wait until it is gone. Its locks and ports go with its last thread, which may outlast the first.
+# A process's locks and ports go with its last thread, which may outlast the first. Both facts come from one reading,
+# because a thread that starts a new program takes the place of the first.
+has_ended() {
+  local status
+  status=$(cat "/proc/$1/status" 2>/dev/null) || return 0
+  [[ $status =~ State:.[ZX] && $status =~ Threads:.[01]$'\n' ]]
+}
+
+# kill -9, and wait until it is gone.
 kill_hard() {
   kill -9 "$1"
-  while alive "$1" || grep -qsE '^Threads:\s+([2-9]|[0-9]{2,})$' "/proc/$1/status"; do sleep 0.01; done
+  until has_ended "$1"; do sleep 0.01; done
 }
 
 # The configured value of a key, from the cluster's own files.
