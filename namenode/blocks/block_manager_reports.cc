@@ -1,5 +1,6 @@
 // What DataNodes say: registrations, events, full reports, failures.
 #include <algorithm>
+#include <span>
 #include <unordered_set>
 
 #include "common/base/log.h"
@@ -11,6 +12,16 @@ namespace {
 constexpr char kStillBad[] = "found by its datanode earlier";
 // A long report gives the lock up after so many replicas.
 constexpr size_t kReplicasPerSlice = 2000;
+
+// A DataNode's blocks are scattered over the whole map. Their memory is asked for a few replicas
+// ahead: much further, and the processor would forget where their pages are before it uses them.
+void PrefetchAhead(std::span<const ReportedReplica> rest, const ReplicaMap& replicas,
+                   const ReportState& reports) {
+  constexpr size_t kAhead = 8;
+  if (rest.size() <= 2 * kAhead) return;
+  replicas.PrefetchSlot(rest[2 * kAhead].block.id);
+  reports.Prefetch(replicas.PrefetchRecord(rest[kAhead].block.id));
+}
 
 }  // namespace
 
@@ -478,14 +489,17 @@ void BlockManager::Receive(const std::string& uuid, const BlockReportChunk& chun
     if (too_old || !reports.InReport(chunk.report_id)) break;
     if (chunk.first && done == 0) {
       nodes_[node].said_before_report = early_.said();
+      nodes_[node].removals_before_report = replicas_.RemovalsFrom(node);
       held_.BeginReport(node);
     }
     const size_t end = std::min(chunk.replicas.size(), done + kReplicasPerSlice);
     if (!chunk.replicas.empty()) {
       const StorageIndex storage =
           replicas_.StorageOf(node, chunk.storage_uuid, StorageType::kDisk);
-      for (size_t i = done; i < end; ++i) replicas_.Prefetch(chunk.replicas[i].block.id);
-      for (; done < end; ++done) ApplyListedLocked(node, storage, chunk.replicas[done], effects);
+      for (; done < end; ++done) {
+        PrefetchAhead(std::span(chunk.replicas).subspan(done), replicas_, reports);
+        ApplyListedLocked(node, storage, chunk.replicas[done], effects);
+      }
     }
     if (done == chunk.replicas.size() && chunk.last) {
       for (const Block& block : chunk.still_bad) {
@@ -510,7 +524,7 @@ void BlockManager::ApplyListedLocked(NodeIndex node, StorageIndex storage,
   ApplyReplicaLocked(storage, replica.block, may_be_appended ? ReplicaState::kRwr : replica.state,
                      effects);
   const RecordIndex index = replicas_.Find(replica.block.id);
-  if (index != kNoIndex) reports.List(index);
+  if (index != kNoIndex) reports.List(index, replicas_.HasReplica(index, storage));
   if (early_.IsEarly(replica.block) || work_.deletions().Contains(node, replica.block.id)) {
     reports.ListById(replica.block.id);
   }
@@ -520,8 +534,13 @@ void BlockManager::EndReportLocked(NodeIndex node, const std::vector<std::string
                                    BlockEffects* effects) {
   ReportState& reports = nodes_[node].reports;
   const std::unordered_set<std::string> there(covered.begin(), covered.end());
+  // Looking for unlisted replicas costs a cache miss for each one that the DataNode has, all in one
+  // hold of the lock. Mostly the counts show that there is none.
+  const bool all_listed = reports.listed_in_map() == replicas_.CountOn(node) &&
+                          nodes_[node].removals_before_report == replicas_.RemovalsFrom(node);
   for (const StorageIndex storage : replicas_.StoragesOf(node)) {
     const bool gone = there.count(replicas_.StorageAt(storage).uuid) == 0;
+    if (all_listed && !gone) continue;
     for (const RecordIndex index : replicas_.BlocksOn(storage)) {
       const BlockId block = replicas_[index].block.id;
       if (!gone && (reports.Listed(index, block) || reports.Touched(block))) continue;

@@ -54,12 +54,17 @@ RecordIndex BlockMap::Find(BlockId id) const {
   return slots_[SlotOf(id)];
 }
 
-void BlockMap::Prefetch(BlockId id) const {
+void BlockMap::PrefetchSlot(BlockId id) const {
+  __builtin_prefetch(&slots_[HomeSlotOf(id, slots_.size())]);
+  asm volatile("");  // Without an effect of any kind, g++ drops the calls of this function.
+}
+
+RecordIndex BlockMap::PrefetchRecord(BlockId id) const {
   const RecordIndex index = slots_[HomeSlotOf(id, slots_.size())];
-  if (index == kNoIndex) return;
+  if (index == kNoIndex) return index;
   __builtin_prefetch(&(*this)[index].block);
   __builtin_prefetch(&(*this)[index].has_live);
-  asm volatile("");  // Without an effect of any kind, g++ drops the calls of this function.
+  return index;
 }
 
 void BlockMap::Grow() {
@@ -161,6 +166,7 @@ void BlockMap::Unlink(RecordIndex index, const ReplicaLink& link) {
   }
   if (link.next != kNoIndex) LinkOf(link.next, link.storage)->previous = link.previous;
   --list.count;
+  ++list.removals;
   list.bytes -= (*this)[index].block.num_bytes;
   if (list.cursor == index) list.cursor = link.previous;
 }
@@ -178,6 +184,10 @@ RecordIndex BlockMap::NextOn(StorageIndex storage) {
 
 size_t BlockMap::CountOn(StorageIndex storage) const {
   return storage < storages_.size() ? storages_[storage].count : 0;
+}
+
+uint64_t BlockMap::RemovalsFrom(StorageIndex storage) const {
+  return storage < storages_.size() ? storages_[storage].removals : 0;
 }
 
 std::vector<RecordIndex> BlockMap::BlocksOn(StorageIndex storage) const {

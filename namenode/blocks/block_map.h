@@ -80,9 +80,10 @@ class BlockMap {
   BlockMap();
 
   RecordIndex Find(BlockId id) const;  // kNoIndex where there is none
-  // Begins to load the block's record into the processor's cache. Called for many blocks in a row, it
-  // lets their waits for memory overlap.
-  void Prefetch(BlockId id) const;
+  // These begin to load what Find will read into the processor's cache, and do not wait for it.
+  // PrefetchRecord reads the slot, so it comes a little later. It returns the likely result of Find.
+  void PrefetchSlot(BlockId id) const;
+  RecordIndex PrefetchRecord(BlockId id) const;
   RecordIndex Insert(const Block& block, InodeId inode, int32_t replication, BlockState state);
   // Takes its replicas out of their storages' lists too.
   void Erase(RecordIndex index);
@@ -104,6 +105,8 @@ class BlockMap {
   bool HasReplica(RecordIndex index, StorageIndex storage) const;
 
   size_t CountOn(StorageIndex storage) const;
+  // How many replicas have ever left the storage, for whatever reason.
+  uint64_t RemovalsFrom(StorageIndex storage) const;
   std::vector<RecordIndex> BlocksOn(StorageIndex storage) const;
   // The sum of their lengths. A block's length must not change while it has replicas.
   int64_t BytesOn(StorageIndex storage) const;
@@ -116,6 +119,7 @@ class BlockMap {
     RecordIndex first = kNoIndex;
     RecordIndex cursor = kNoIndex;  // what NextOn has returned last
     size_t count = 0;
+    uint64_t removals = 0;
     int64_t bytes = 0;
   };
 

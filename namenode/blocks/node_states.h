@@ -52,8 +52,9 @@ struct NodeState {
   std::optional<int64_t> balancer_bandwidth;  // as in its last heartbeat
   // Nodes that a copy from this one has not reached lately, and until when they get no other.
   std::map<NodeIndex, TimePoint> unreached;
-  uint64_t epoch = 0;               // the newest that it has confirmed since its start
-  uint64_t said_before_report = 0;  // early words, when its full report began
+  uint64_t epoch = 0;                   // the newest that it has confirmed since its start
+  uint64_t said_before_report = 0;      // early words, when its full report began
+  uint64_t removals_before_report = 0;  // ReplicaMap::RemovalsFrom at the same time
   ReportState reports;
 
   bool Retired() const { return admin != AdminState::kNormal && !IsMaintenance(admin); }

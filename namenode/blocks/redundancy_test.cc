@@ -644,6 +644,30 @@ TEST_F(RedundancyTest, AtTheEndOfAFullReportWhatWasNeitherListedNorTouchedIsGone
   EXPECT_TRUE(HasCopyOf(touched, 1));
 }
 
+TEST_F(RedundancyTest, AReplicaListedTwiceDoesNotMakeUpForAnUnlistedOne) {
+  const Block kept = Complete(1, {1, 2}, 2);
+  const Block lost = Complete(2, {1, 2}, 2);
+  ReportAll(1, {{kept}, {kept}});
+  EXPECT_FALSE(HasCopyOf(lost, 1));
+}
+
+TEST_F(RedundancyTest, AReplicaListedAndThenDeletedDoesNotMakeUpForAnUnlistedOne) {
+  const Block deleted = Complete(1, {1, 2}, 2);
+  const Block lost = Complete(2, {1, 2}, 2);
+  blocks_.Receive(Uuid(1),
+                  BlockReportChunk{.report_id = 77,
+                                   .at_event = events_[1],
+                                   .first = true,
+                                   .storage_uuid = Storage(1),
+                                   .replicas = {{deleted}}},
+                  &effects_);
+  Deleted(1, deleted);
+  blocks_.Receive(
+      Uuid(1), BlockReportChunk{.report_id = 77, .last = true, .all_storage_uuids = {Storage(1)}},
+      &effects_);
+  EXPECT_FALSE(HasCopyOf(lost, 1));
+}
+
 TEST_F(RedundancyTest, AChunkDoesNotBringBackWhatALaterEventDeleted) {
   const Block block = Complete(1, {1, 2}, 2);
   const uint64_t snapshot = events_[1];

@@ -33,6 +33,12 @@ int32_t ReplicaMap::CountOn(NodeIndex node) const {
   return static_cast<int32_t>(count);
 }
 
+uint64_t ReplicaMap::RemovalsFrom(NodeIndex node) const {
+  uint64_t removals = 0;
+  for (const StorageIndex storage : StoragesOf(node)) removals += blocks_.RemovalsFrom(storage);
+  return removals;
+}
+
 int64_t ReplicaMap::BytesOn(NodeIndex node) const {
   int64_t bytes = 0;
   for (const StorageIndex storage : StoragesOf(node)) bytes += blocks_.BytesOn(storage);

@@ -43,13 +43,15 @@ class ReplicaMap {
     return blocks_.BlocksOn(storage);
   }
   int32_t CountOn(NodeIndex node) const;  // replicas
+  uint64_t RemovalsFrom(NodeIndex node) const;
   int64_t BytesOn(NodeIndex node) const;
   RecordIndex NextOn(StorageIndex storage) { return blocks_.NextOn(storage); }
 
   // ---- blocks ---------------------------------------------------------------------------------
 
   RecordIndex Find(BlockId id) const { return blocks_.Find(id); }  // kNoIndex where there is none
-  void Prefetch(BlockId id) const { blocks_.Prefetch(id); }
+  void PrefetchSlot(BlockId id) const { blocks_.PrefetchSlot(id); }
+  RecordIndex PrefetchRecord(BlockId id) const { return blocks_.PrefetchRecord(id); }
   const BlockRecord& operator[](RecordIndex index) const { return blocks_[index]; }
   size_t size() const { return blocks_.size(); }
   RecordIndex end_index() const { return blocks_.end_index(); }
@@ -75,6 +77,9 @@ class ReplicaMap {
   void AddReplica(RecordIndex index, StorageIndex storage);
   // False when there is none. What was wrong with it is forgotten.
   bool RemoveReplica(RecordIndex index, StorageIndex storage);
+  bool HasReplica(RecordIndex index, StorageIndex storage) const {
+    return blocks_.HasReplica(index, storage);
+  }
 
   const CorruptReplicas& corrupt() const { return corrupt_; }
   // False when the replica was known to be bad.

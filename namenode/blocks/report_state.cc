@@ -46,15 +46,23 @@ bool ReportState::BeginReport(uint64_t report_id, uint64_t at_event) {
   return true;
 }
 
-void ReportState::List(RecordIndex index) {
-  auto& listed = session_->listed;
-  if (listed.size() <= index) listed.resize(index + index / 2 + 64);
-  listed[index] = true;
+void ReportState::List(RecordIndex index, bool in_map) {
+  if (HasBit(index)) return;
+  const size_t word = index / kWordBits;
+  if (session_->listed.size() <= word) session_->listed.resize(word + 1);
+  session_->listed[word].set(index % kWordBits);
+  if (in_map) ++session_->listed_in_map;
+}
+
+void ReportState::Prefetch(RecordIndex index) const {
+  const size_t word = index / kWordBits;
+  if (word < session_->listed.size()) __builtin_prefetch(&session_->listed[word]);
+  asm volatile("");  // as in BlockMap::PrefetchSlot
 }
 
 void ReportState::ForgetRecord(RecordIndex index, BlockId block) {
-  if (session_ == nullptr || index >= session_->listed.size() || !session_->listed[index]) return;
-  session_->listed[index] = false;
+  if (session_ == nullptr || !HasBit(index)) return;
+  session_->listed[index / kWordBits].reset(index % kWordBits);
   ListById(block);
 }
 

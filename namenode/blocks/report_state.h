@@ -7,6 +7,7 @@
 // Threads: not thread-safe; the BlockManager's lock guards it.
 #pragma once
 
+#include <bitset>
 #include <cstdint>
 #include <deque>
 #include <memory>
@@ -43,26 +44,37 @@ class ReportState {
     return session_ != nullptr && session_->report_id == report_id;
   }
   bool Touched(BlockId block) const { return session_->touched.count(block) != 0; }
-  void List(RecordIndex index);
+  // `in_map` says whether the block map has the listed replica now.
+  void List(RecordIndex index, bool in_map);
+  // For how many different records that was so.
+  int64_t listed_in_map() const { return session_->listed_in_map; }
+  // Begins to load what List will change into the processor's cache. It takes kNoIndex too.
+  void Prefetch(RecordIndex index) const;
   // For a replica whose record may come or go during the report: it is early, or to be deleted.
   void ListById(BlockId block) { session_->listed_ids.insert(block); }
   // The record is about to go, and its index to be used again. Also while no report is under way.
   void ForgetRecord(RecordIndex index, BlockId block);
   bool Listed(RecordIndex index, BlockId block) const {
-    return (index < session_->listed.size() && session_->listed[index]) ||
-           session_->listed_ids.contains(block);
+    return HasBit(index) || session_->listed_ids.contains(block);
   }
   void EndReport();   // well
   void DropReport();  // broken off
 
  private:
+  static constexpr size_t kWordBits = 64;
   struct Session {
     uint64_t report_id = 0;
     std::unordered_set<BlockId> touched;
-    std::vector<bool> listed;  // by record
+    std::vector<std::bitset<kWordBits>> listed;  // a bit for each record
+    int64_t listed_in_map = 0;
     std::unordered_set<BlockId> listed_ids;
   };
   static constexpr size_t kRecentEvents = 4096;
+
+  bool HasBit(RecordIndex index) const {
+    const size_t word = index / kWordBits;
+    return word < session_->listed.size() && session_->listed[word][index % kWordBits];
+  }
 
   uint64_t incarnation_ = 0;
   uint64_t last_event_ = 0;
