@@ -169,12 +169,24 @@ class NamenodeServer::Parts final : public LogGate {
 
   // So that another NameNode need not wait, and nothing here for a log that does not answer.
   void GiveUpLog() {
-    const auto synced = std::make_shared<Notification>();
-    namesystem_->log().WhenSynced([synced] { synced->Notify(); });
-    synced->WaitFor(kLogStopLimit);
+    bool synced = AwaitLog();
     ending_ = true;
+    // JournalNodes learn from the next batch that an edit is committed, and store that with the one
+    // after it. Without these two, NameNodes that start with them would not read our last edits before
+    // a takeover, and would wait in safe mode for the blocks of files that those have deleted.
+    for (int batch = 0; batch < 2 && synced && journal_->is_shared(); ++batch) {
+      namesystem_->log().ProveTurn([] {});
+      synced = AwaitLog();
+    }
     role_->Stop();  // or it would ask for the next turn
     journal_->GiveUp();
+  }
+
+  // Returns whether all edits have become durable in time.
+  bool AwaitLog() {
+    const auto synced = std::make_shared<Notification>();
+    namesystem_->log().WhenSynced([synced] { synced->Notify(); });
+    return synced->WaitFor(kLogStopLimit);
   }
 
   void MakeCores() {
