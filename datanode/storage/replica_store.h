@@ -2,8 +2,8 @@
 //
 //   (absent) --Create--> rbw --Finalize--> finalized --Append--> rbw
 //   (absent) --CreateTemporary--> temporary --Finalize--> finalized,  --ConvertToRbw--> rbw
-//   rbw --restart--> rwr       rbw, rwr, finalized --InitRecovery--> rur --UpdateRecovery-->
-//   finalized
+//   rbw --restart--> rwr --RecoverRbw--> rbw
+//   rbw, rwr, finalized --InitRecovery--> rur --UpdateRecovery--> finalized
 //
 // Owns:    the volumes with their indexes, and the replica map.
 // Threads: thread-safe. A change of a block waits while another change of it is under way; the lock
@@ -128,7 +128,8 @@ class ReplicaStore {
                                                      const Placement& where,
                                                      const DataChecksum& checksum,
                                                      std::shared_ptr<WriterSession> session);
-  // A new temporary replica; an older one that nobody writes gives way.
+  // A new temporary replica; an older one that nobody writes gives way, and so does an rbw or rwr of an
+  // older generation stamp.
   StatusOr<std::unique_ptr<ReplicaWriter>> CreateTemporary(const ExtendedBlock& block,
                                                            const Placement& where,
                                                            const DataChecksum& checksum,
@@ -142,7 +143,7 @@ class ReplicaStore {
                                                          GenerationStamp new_stamp, int64_t length,
                                                          std::shared_ptr<WriterSession> session);
   // Goes on with an rbw: acknowledged bytes >= min, received bytes <= max; cut to what was
-  // acknowledged.
+  // acknowledged. An rwr of such a length has lost nothing that counts, and goes on too.
   StatusOr<std::unique_ptr<ReplicaWriter>> RecoverRbw(const ExtendedBlock& block,
                                                       GenerationStamp new_stamp, int64_t min_bytes,
                                                       int64_t max_bytes,
@@ -284,6 +285,11 @@ class ReplicaStore {
   StatusOr<std::unique_ptr<ReplicaWriter>> OpenWriter(const ReplicaPtr& replica, int64_t length,
                                                       GenerationStamp stamp,
                                                       std::shared_ptr<WriterSession> session);
+  // Verifies the last chunk of a replica that is to be continued, and notes its checksum. Returns the
+  // kind of the replica's checksums.
+  StatusOr<DataChecksum> LoadLastChunk(const ReplicaPtr& replica);
+  // Makes an rbw of an rwr that has all the bytes which its writer counts on.
+  Status ResumeRwr(const ReplicaPtr& replica);
   Status MoveToRbw(const ReplicaPtr& replica);
   StatusOr<uint32_t> CutTo(const ReplicaPtr& replica, int64_t length);
   Status RenameStamp(const ReplicaPtr& replica, GenerationStamp stamp);

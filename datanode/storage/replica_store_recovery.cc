@@ -12,7 +12,8 @@ Status ReplicaStore::RecoverClose(const ExtendedBlock& block, GenerationStamp ne
   ASSIGN_OR_RETURN(const Claim claim, ClaimWithoutWriter(block.block.id));
   ASSIGN_OR_RETURN(const ReplicaPtr replica, Require(block));
   const ReplicaSnapshot now = replica->Get();
-  if (now.state != ReplicaState::kFinalized && now.state != ReplicaState::kRbw) {
+  if (now.state != ReplicaState::kFinalized && now.state != ReplicaState::kRbw &&
+      now.state != ReplicaState::kRwr) {
     return NotFoundError("Cannot close " + BlockName(block) + ": the replica is not rbw",
                          Reason::kReplicaNotFound);
   }
@@ -29,6 +30,7 @@ Status ReplicaStore::RecoverClose(const ExtendedBlock& block, GenerationStamp ne
                          std::to_string(now.block.num_bytes) + " expected length is " +
                          std::to_string(length));
   }
+  if (now.state == ReplicaState::kRwr) RETURN_IF_ERROR(ResumeRwr(replica));
   ASSIGN_OR_RETURN(const uint32_t crc, CutTo(replica, length));
   replica->SetLengths(length, crc);
   RETURN_IF_ERROR(SyncReplica(replica));

@@ -57,6 +57,51 @@ TEST_F(RestartTest, AReplicaBeingWrittenBecomesRwrWithItsValidPrefix) {
   EXPECT_EQ(bytes, Pattern(1500));
 }
 
+TEST_F(RestartTest, AWriterGoesOnWithAnRwrOnlyIfItHasAllAcknowledgedBytes) {
+  Start();
+  for (const int id : {1, 2}) {
+    ASSERT_OK_AND_ASSIGN(auto writer, Create(id));
+    ASSERT_OK(WriteAll(writer.get(), 0, Pattern(700)));
+  }
+  store_.reset();
+  Start();
+  const GenerationStamp next(1002);
+  EXPECT_FALSE(store_->RecoverRbw(TestBlock(1, 1001), next, 701, 900, Session()).ok());
+  EXPECT_FALSE(store_->RecoverClose(TestBlock(1, 1001), next, 701).ok());
+  EXPECT_EQ(store_->Find(TestBlock(1, 1001))->state, ReplicaState::kRwr);
+  ASSERT_OK_AND_ASSIGN(auto writer,
+                       store_->RecoverRbw(TestBlock(1, 1001), next, 600, 900, Session()));
+  ASSERT_OK(WriteAll(writer.get(), 700, Pattern(900).substr(700)));
+  ASSERT_OK(store_->Finalize(std::move(writer)));
+  ASSERT_OK(store_->RecoverClose(TestBlock(2, 1001), next, 700));
+  EXPECT_EQ(ReadBack(1, 1002).value(), Pattern(900));
+  EXPECT_EQ(ReadBack(2, 1002).value(), Pattern(700));
+}
+
+TEST_F(RestartTest, AnRwrGivesWayOnlyToACopyWithANewerStamp) {
+  Start();
+  ASSERT_OK(Create(1));
+  store_.reset();
+  Start();
+  EXPECT_FALSE(store_->CreateTemporary(TestBlock(1, 1001), {}, {}, Session()).ok());
+  EXPECT_OK(store_->CreateTemporary(TestBlock(1, 1002), {}, {}, Session()));
+}
+
+TEST_F(RestartTest, ACopyThatHasJoinedAPipelineSurvivesAPowerLossWithoutAnotherHsync) {
+  Start();
+  {
+    ASSERT_OK_AND_ASSIGN(auto copy, store_->CreateTemporary(TestBlock(1, 1001), {}, {}, Session()));
+    ASSERT_OK(WriteAll(copy.get(), 0, Pattern(700)));
+    ASSERT_OK(store_->ConvertToRbw(std::move(copy)));
+    ASSERT_OK(store_->RecoverRbw(TestBlock(1, 1001), GenerationStamp(1002), 700, 700, Session()));
+    env_.Crash();
+  }
+  store_.reset();
+  Start();
+  ASSERT_OK_AND_ASSIGN(const std::string bytes, ReadBack(1, 1002));
+  EXPECT_EQ(bytes, Pattern(700));
+}
+
 TEST_F(RestartTest, WhatWasHsyncedSurvivesAPowerLossUnderTheStampOfTheLastRecovery) {
   Start();
   {

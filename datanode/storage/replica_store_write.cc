@@ -93,7 +93,11 @@ StatusOr<std::unique_ptr<ReplicaWriter>> ReplicaStore::Create(
   }
   if (const ReplicaPtr old = FindReplica(id); old != nullptr) {
     const ReplicaSnapshot now = old->Get();
-    if (now.state != ReplicaState::kTemporary || now.has_writer) {
+    // We have fallen out of this block's pipeline, and are taken into it again.
+    const bool unfinished = now.state == ReplicaState::kRwr || now.state == ReplicaState::kRbw;
+    const bool outdated = state == ReplicaState::kTemporary && unfinished &&
+                          now.block.generation_stamp < block.block.generation_stamp;
+    if ((!outdated && now.state != ReplicaState::kTemporary) || now.has_writer) {
       return AlreadyExists(block, now.state);
     }
     Erase(old);
@@ -152,7 +156,8 @@ StatusOr<std::unique_ptr<ReplicaWriter>> ReplicaStore::RecoverAppend(
   ASSIGN_OR_RETURN(const Claim claim, ClaimWithoutWriter(block.block.id));
   ASSIGN_OR_RETURN(const ReplicaPtr replica, Require(block));
   const ReplicaSnapshot now = replica->Get();
-  if (now.state != ReplicaState::kFinalized && now.state != ReplicaState::kRbw) {
+  if (now.state != ReplicaState::kFinalized && now.state != ReplicaState::kRbw &&
+      now.state != ReplicaState::kRwr) {
     return WrongState(block, "finalized or rbw");
   }
   if (!StampInRange(now, block, new_stamp)) return NotInRange(block, now, new_stamp);
@@ -163,6 +168,7 @@ StatusOr<std::unique_ptr<ReplicaWriter>> ReplicaStore::RecoverAppend(
                          std::to_string(length));
   }
   if (now.state == ReplicaState::kFinalized) RETURN_IF_ERROR(MoveToRbw(replica));
+  if (now.state == ReplicaState::kRwr) RETURN_IF_ERROR(ResumeRwr(replica));
   return OpenWriter(replica, length, new_stamp, std::move(session));
 }
 
@@ -172,7 +178,8 @@ StatusOr<std::unique_ptr<ReplicaWriter>> ReplicaStore::RecoverRbw(
   ASSIGN_OR_RETURN(const Claim claim, ClaimWithoutWriter(block.block.id));
   ASSIGN_OR_RETURN(const ReplicaPtr replica, Require(block));
   const ReplicaSnapshot now = replica->Get();
-  if (now.state != ReplicaState::kRbw) return WrongState(block, "rbw");
+  if (now.state != ReplicaState::kRbw && now.state != ReplicaState::kRwr)
+    return WrongState(block, "rbw");
   if (!StampInRange(now, block, new_stamp)) return NotInRange(block, now, new_stamp);
   if (now.bytes_acked < min_bytes || now.block.num_bytes > max_bytes) {
     return NotFoundError("Unmatched length replica " + BlockName(now.block) +
@@ -182,7 +189,38 @@ StatusOr<std::unique_ptr<ReplicaWriter>> ReplicaStore::RecoverRbw(
                              std::to_string(max_bytes) + "].",
                          Reason::kReplicaNotFound);
   }
+  if (now.state == ReplicaState::kRwr) RETURN_IF_ERROR(ResumeRwr(replica));
   return OpenWriter(replica, now.bytes_acked, new_stamp, std::move(session));
+}
+
+StatusOr<DataChecksum> ReplicaStore::LoadLastChunk(const ReplicaPtr& replica) {
+  const ReplicaSnapshot now = replica->Get();
+  const Block& block = now.block;
+  const Volume* volume = replica->volume();
+  ASSIGN_OR_RETURN(const std::unique_ptr<File> data,
+                   deps_.env->Open(volume->BlockPath(block.id, now.state), OpenMode::kRead));
+  ASSIGN_OR_RETURN(const std::unique_ptr<File> meta,
+                   deps_.env->Open(volume->MetaPath(block.id, block.generation_stamp, now.state),
+                                   OpenMode::kRead));
+  ASSIGN_OR_RETURN(const DataChecksum checksum, ReadMetaHeader(meta.get()));
+  const StatusOr<uint32_t> crc =
+      LoadLastChunkCrc(data.get(), meta.get(), checksum, block.num_bytes);
+  if (!crc.ok()) {
+    deps_.listener->OnBadReplica(block, volume->storage_id());
+    return crc.status();
+  }
+  replica->SetLengths(block.num_bytes, *crc);
+  return checksum;
+}
+
+Status ReplicaStore::ResumeRwr(const ReplicaPtr& replica) {
+  ASSIGN_OR_RETURN(const DataChecksum checksum, LoadLastChunk(replica));
+  if (checksum.type == ChecksumType::kNull) {
+    return DataLossError(BlockFileName(replica->id()) +
+                         " has no checksums that would vouch for it after a restart");
+  }
+  replica->SetState(ReplicaState::kRbw);
+  return Status::Ok();
 }
 
 // Not durable before the folders are synced: a power loss must not show an appended block file
@@ -193,20 +231,7 @@ Status ReplicaStore::MoveToRbw(const ReplicaPtr& replica) {
   const std::string meta_file = MetaFileName(block.id, block.generation_stamp);
   const std::string data_file = BlockFileName(block.id);
   const std::string from = volume->FinalizedDir(block.id);
-  {
-    // Wrong bytes must not be continued as if they were right.
-    ASSIGN_OR_RETURN(const std::unique_ptr<File> data,
-                     deps_.env->Open(JoinPath(from, data_file), OpenMode::kRead));
-    ASSIGN_OR_RETURN(const std::unique_ptr<File> meta,
-                     deps_.env->Open(JoinPath(from, meta_file), OpenMode::kRead));
-    ASSIGN_OR_RETURN(const DataChecksum checksum, ReadMetaHeader(meta.get()));
-    StatusOr<uint32_t> crc = LoadLastChunkCrc(data.get(), meta.get(), checksum, block.num_bytes);
-    if (!crc.ok()) {
-      deps_.listener->OnBadReplica(block, volume->storage_id());
-      return crc.status();
-    }
-    replica->SetLengths(block.num_bytes, *crc);
-  }
+  RETURN_IF_ERROR(LoadLastChunk(replica).status());
   IgnoreError(volume->index()->Remove(block.id), "the files decide, and the next start crawls");
   RETURN_IF_ERROR(
       deps_.env->Rename(JoinPath(from, data_file), JoinPath(volume->RbwDir(), data_file)));
@@ -256,6 +281,8 @@ StatusOr<std::unique_ptr<ReplicaWriter>> ReplicaStore::OpenWriter(
   ASSIGN_OR_RETURN(const uint32_t crc, CutTo(replica, length));
   replica->SetLengths(length, crc);
   RETURN_IF_ERROR(RenameStamp(replica, stamp));
+  // The NameNode is about to log this stamp, and then no recovery takes a replica with the old one.
+  RETURN_IF_ERROR(volume->folder_sync()->Sync(volume->RbwDir()));
   ASSIGN_OR_RETURN(
       std::unique_ptr<File> data,
       deps_.env->Open(volume->BlockPath(replica->id(), ReplicaState::kRbw), OpenMode::kReadWrite));
@@ -323,6 +350,8 @@ Status ReplicaStore::MoveToFinalized(const ReplicaPtr& replica, GenerationStamp 
 }
 
 Status ReplicaStore::ConvertToRbw(std::unique_ptr<ReplicaWriter> writer) {
+  // It takes the place of a replica that may have been hsynced. OpenWriter syncs its names.
+  RETURN_IF_ERROR(writer->Sync());
   const ReplicaPtr replica = writer->replica();
   const Claim claim = ClaimBlock(replica->id());
   const Block block = replica->Get().block;

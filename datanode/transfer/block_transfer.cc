@@ -38,6 +38,13 @@ Status SendReplica(TransferContext* context, const BlockTransfer& transfer) {
     return FailedPreconditionError(BlockName(transfer.block) + " is not finalized",
                                    Reason::kReplicaNotFound);
   }
+  // The copy would be an rbw, and lease recovery trusts those to have all that was acknowledged.
+  if (reader.snapshot.state == ReplicaState::kRwr &&
+      (reader.length < transfer.block.block.num_bytes ||
+       reader.checksum.type == ChecksumType::kNull)) {
+    return FailedPreconditionError(BlockName(transfer.block) + " may have lost bytes in a restart",
+                                   Reason::kReplicaNotFound);
+  }
   ASSIGN_OR_RETURN(BlockSender sender, BlockSender::Make(&reader, 0, reader.length,
                                                          {.checksums = true, .verify = true}));
   ASSIGN_OR_RETURN(const std::shared_ptr<PeerConnection> connection,

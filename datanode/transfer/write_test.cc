@@ -375,5 +375,26 @@ TEST(TransferBlockTest, AnRbwIsCopiedSoThatItCanJoinThePipeline) {
   EXPECT_EQ(now.bytes_acked, 900);
 }
 
+TEST(TransferBlockTest, AnRwrIsCopiedOnlyIfItHasAllAcknowledgedBytes) {
+  Node a("127.0.0.1"), b("127.0.0.2");
+  Client writer(a);
+  ASSERT_OK(writer.Send(EncodeOp(WriteRequest(1, 1001))));
+  ASSERT_OK(writer.Answer());
+  ASSERT_OK(writer.SendData(0, 0, Pattern(900)));
+  ASSERT_OK(writer.Ack());
+  a.store->OpenForRead(TestBlock(1, 1001))->replica->SetState(ReplicaState::kRwr);
+  for (const int acknowledged : {901, 900}) {
+    TransferBlockRequest request;
+    request.block = TestBlock(1, 1001);
+    request.block.block.num_bytes = acknowledged;
+    request.client_name = "client";
+    request.targets = {b.info};
+    Client client(a);
+    ASSERT_OK(client.Send(EncodeOp(request)));
+    ASSERT_OK(client.Answer());
+    EXPECT_EQ(b.store->Find(TestBlock(1, 1001)).ok(), acknowledged == 900);
+  }
+}
+
 }  // namespace
 }  // namespace tusk::datanode
