@@ -13,6 +13,8 @@ namespace tusk::client {
 namespace {
 
 constexpr int kReplacementTries = 3;
+// With the default delay that is ten seconds, as for the restart of a NameNode.
+constexpr int kLastNodeTries = 25;
 
 bool Contains(const std::vector<DatanodeInfo>& nodes, const DatanodeInfo& node) {
   return std::any_of(nodes.begin(), nodes.end(), [&](const DatanodeInfo& other) {
@@ -141,7 +143,10 @@ Status BlockWriter::Recover() {
       MutexLock lock(mu_);
       if (failure_) failure = *failure_;
       failure_.reset();
-      if (last_acked_ != acked_at_recovery_) recoveries_ = 0;
+      if (last_acked_ != acked_at_recovery_) {
+        recoveries_ = 0;
+        awaited_last_node_ = false;
+      }
       acked_at_recovery_ = last_acked_;
     }
     if (++recoveries_ > context_->options.max_pipeline_recoveries) {
@@ -151,9 +156,16 @@ Status BlockWriter::Recover() {
     }
     LOG_WARN("pipeline recovery block={} bad_node={} error={}", BlockName(block()),
              failure.bad_node, failure.status);
-    if (Status left = DropBadNode(failure); !left.ok()) return Broken(std::move(left));
+    if (Status left = DropBadNode(failure); !left.ok()) {
+      if (!AwaitLastNode(failure)) return Broken(std::move(left));
+      if (!WantsReplacement()) return Status::Ok();
+      StopConnection();  // Others may be back too.
+    }
     if (WantsReplacement()) {
-      if (Status added = AddReplacement(); !added.ok()) {
+      Status added = AddReplacement(failed_nodes_);
+      // In a rolling restart those that have failed earlier are well again.
+      if (!added.ok() && failed_nodes_.size() > 1) added = AddReplacement({failed_nodes_.back()});
+      if (!added.ok()) {
         if (!context_->options.replace_best_effort) return Broken(std::move(added));
         LOG_WARN("going on without a replacement error={}", added);
       }
@@ -179,6 +191,22 @@ Status BlockWriter::DropBadNode(const PipelineFailure& failure) {
   return Status::Ok();
 }
 
+bool BlockWriter::AwaitLastNode(PipelineFailure failure) {
+  // One that takes the connection and then fails again, as with a full disk, is not restarting.
+  if (std::exchange(awaited_last_node_, true)) return false;
+  const Duration delay = context_->options.locate_block_delay;
+  for (int tries = 0; tries < kLastNodeTries; ++tries) {
+    if (failure.status.code() == Code::kDeadlineExceeded) return false;  // It has had its time.
+    std::this_thread::sleep_for(delay);
+    Status error;
+    if (SetUpAgain(&error)) return true;
+    if (!error.ok() || connection_ != nullptr) return false;
+    MutexLock lock(mu_);
+    failure = std::exchange(failure_, std::nullopt).value_or(failure);
+  }
+  return false;
+}
+
 bool BlockWriter::WantsReplacement() const {
   if (stage_ == PipelineStage::kClose) return false;
   const ClientOptions& options = context_->options;
@@ -196,8 +224,7 @@ bool BlockWriter::WantsReplacement() const {
   return left <= file_->replication / 2 || file_->is_append || file_->is_hflushed;
 }
 
-Status BlockWriter::AddReplacement() {
-  std::vector<DatanodeInfo> excluded = failed_nodes_;
+Status BlockWriter::AddReplacement(std::vector<DatanodeInfo> excluded) {
   Status error;
   for (int tries = 0; tries < kReplacementTries; ++tries) {
     const PipelineNodes existing = nodes();

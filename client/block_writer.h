@@ -112,8 +112,10 @@ class BlockWriter {
   // Recovery, on the caller's thread.
   Status Recover() EXCLUDES(mu_);
   Status DropBadNode(const PipelineFailure& failure) EXCLUDES(mu_);
+  // The only node of the pipeline has failed. Returns whether it has come back and the write goes on.
+  bool AwaitLastNode(PipelineFailure failure) EXCLUDES(mu_);
   bool WantsReplacement() const EXCLUDES(mu_);
-  Status AddReplacement() EXCLUDES(mu_);
+  Status AddReplacement(std::vector<DatanodeInfo> excluded) EXCLUDES(mu_);
   Status JoinReplacement(const LocatedBlock& with_new_node, std::vector<DatanodeInfo>* excluded)
       EXCLUDES(mu_);
   // False when it has to be tried again; sets *error when not.
@@ -131,6 +133,7 @@ class BlockWriter {
   int64_t next_seqno_ = 0;
   int64_t bytes_sent_ = 0;
   int recoveries_ = 0;              // since the last acknowledged packet
+  bool awaited_last_node_ = false;  // likewise
   int64_t acked_at_recovery_ = -1;  // seqno acknowledged last when the last recovery began
   Status broken_;
   std::unique_ptr<DatanodeConnection> connection_;

@@ -145,14 +145,24 @@ TEST_F(DfsClientTest, WithoutAReplacementTheWriteFailsUnlessBestEffortIsAskedFor
   for (const bool best_effort : {false, true}) {
     Start(3, 3);
     context_->options.replace_best_effort = best_effort;
+    context_->options.replace_policy = ReplacePolicy::kAlways;
     datanodes_->FailOnce("10.0.0.1", {.after_packets = 2});
-    datanodes_->FailOnce("10.0.0.3", {.after_packets = 4});
     const Status written = fs_->WriteFile("/f", Pattern(kBlockSize));
     EXPECT_EQ(written.ok(), best_effort) << written;
     if (!best_effort) {
       EXPECT_THAT(written, MessageContains("no more good datanodes"));
     }
   }
+}
+
+TEST_F(DfsClientTest, ANodeThatHasFailedEarlierIsTheLastChoiceForAReplacement) {
+  Start(3, 3);
+  datanodes_->FailOnce("10.0.0.1", {.after_packets = 2});
+  datanodes_->FailOnce("10.0.0.3", {.after_packets = 4});
+  WriteAll("/f", Pattern(kBlockSize));
+  const LocatedBlock block = namenode_->blocks("/f").at(0);
+  EXPECT_EQ(block.locations.size(), 2u);
+  EXPECT_EQ(datanodes_->Replica("10.0.0.1", block.block.block.id), Pattern(kBlockSize));
 }
 
 TEST_F(DfsClientTest, AFailureWhileTheBlockIsClosedIsRecoveredWithoutPackets) {
@@ -205,10 +215,20 @@ TEST_F(DfsClientTest, SmallFilesShareAConnectionAndOneThatIsClosedUnderThemBlame
   }
 }
 
+TEST_F(DfsClientTest, TheLastNodeOfAPipelineIsTriedAgain) {
+  Start(1, 1);
+  datanodes_->FailOnce("10.0.0.1", {.after_packets = 1});
+  WriteAll("/f", Pattern(kBlockSize));
+  ExpectContent("/f", Pattern(kBlockSize));
+}
+
 TEST_F(DfsClientTest, NoNodeLeftIsAnErrorThatStays) {
   Start(1, 1);
   datanodes_->FailOnce("10.0.0.1", {.after_packets = 1});
   auto writer = Create("/f");
+  ASSERT_OK(writer->Write("x"));
+  ASSERT_OK(writer->Hflush());
+  datanodes_->Refuse("10.0.0.1");
   Status failed = writer->Write(Pattern(kBlockSize));
   if (failed.ok()) failed = writer->Hflush();
   EXPECT_THAT(failed, MessageContains("are bad. Aborting"));

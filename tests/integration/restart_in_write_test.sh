@@ -16,8 +16,7 @@ slowly() {
     [ -e "$scratch/quick" ] || sleep 0.1
   done
 }
-# Both writers have got further by a block or two: a block that lives through the restart of every
-# DataNode is lost to any HDFS.
+# Both writers have got further by a block or two.
 newest_block() { find "$cluster"/workers -name 'blk_*' -printf '%f\n' | sed 's/^blk_\([0-9]*\).*/\1/' | sort -n | tail -n 1; }
 went_on() { [ "$(newest_block)" -ge $(($1 + 4)) ]; }
 stop_softly() {  # PID: SIGTERM, as an administrator does
