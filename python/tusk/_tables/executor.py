@@ -38,6 +38,8 @@ SERIAL = Target(1, True)
 REPEAT_SECONDS = 90  # For so long after its first loss a query is tried again.
 MOST_PREEMPTIONS = 4  # A query that has lost its workers to other users so often runs on this machine.
 _UNNAMED_FILE = re.compile(r"^\[FAILED_READ_FILE.NO_HINT\] (?!Encountered)|\(Sail says: (External|Parquet|EOF)")
+# Either the DataNodes are full, or each has been restarted while one block was written. A second run tells which.
+_PIPELINE_LOST = re.compile(r"^\[TASK_WRITE_FAILED\].*All nodes failed for write")
 _query_numbers = itertools.count(1)
 
 
@@ -143,7 +145,7 @@ class Executor:
         target = SERIAL if quiet else self.target(node)
         with contextlib.nullcontext() if quiet else self._on_page(node, columns, text, target):
             kinds, given, deadline = [arrow_type(column.type) for column in columns], False, None
-            preemptions = 0
+            preemptions, lost_pipeline = 0, False
             while True:
                 server = self.server(target)
                 found = server.execute(self.translate(node, columns, target)[0], self._session.settings.for_sail())
@@ -178,6 +180,10 @@ class Executor:
                     # With one task, Sail joins only by hashing.
                     target, deadline = target._replace(tasks=max(target.tasks, 2), spills=True), None
                 except Exception as error:
+                    if _PIPELINE_LOST.search(str(error)) and not (given or lost_pipeline):
+                        lost_pipeline = True
+                        time.sleep(1)
+                        continue
                     if _UNNAMED_FILE.search(str(error)):
                         for each in nodes.all_nodes(node):
                             if isinstance(each, nodes.Scan):

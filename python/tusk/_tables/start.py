@@ -23,6 +23,8 @@ def _dfs_settings(context: SparkContext) -> dict[str, str]:
         keys.append(f"dfs.ha.namenodes.{service}")
         keys += [f"dfs.namenode.rpc-address.{service}.{node}" for node in get(keys[-1], "").replace(",", " ").split()]
     found = {key: value for key in keys if (value := get(key))}
+    # This is Tusk's default, but not that of hdfs-native.
+    found.setdefault("dfs.client.block.write.replace-datanode-on-failure.best-effort", "true")
     if size := get("dfs.blocksize"):
         found["dfs.blocksize"] = str(settings.size({"": size}, "", "", "b"))  # type: ignore[arg-type]
     return found

@@ -15,12 +15,17 @@ import re
 import shutil
 import stat
 import sys
+import time
 from collections.abc import Callable, Iterator
 from typing import Any, BinaryIO, NamedTuple
 
 # The DFS client's keys as JSON. The session sets this variable for itself and for Sail's processes.
 SETTINGS_VARIABLE = "TUSK_TABLES_DFS"
 WRITE_BUFFER_BYTES = 1 << 20
+RESTART_SECONDS = 10  # How long a call waits for a daemon that restarts.
+# After the first a call has not run. After the second it may have, so only idempotent ones are repeated then.
+_NOT_RUN = re.compile(r"SafeModeException.*turned off automatically|Connection ?[Rr]efused")
+_BROKEN_OFF = re.compile(r"RPC (listener|connection)|Connection ?[Rr]eset|Broken ?[Pp]ipe|All DataNodes failed.*IOError")
 _REMOTE_EXCEPTION = re.compile(r'RPCError\("[\w.]*?(\w+)", "(.*)"\)')
 
 
@@ -132,6 +137,20 @@ def _as_os_errors(path: str) -> Iterator[None]:
         raise kind(f"{path}: {_REMOTE_EXCEPTION.sub(_without_wrapping, text)}") from None
 
 
+def _across_restarts(path: str, call: Callable[[], Any], *, idempotent: bool = False) -> Any:
+    """Unlike Tusk's own client, hdfs-native does not wait for a single NameNode that restarts."""
+    deadline = time.monotonic() + RESTART_SECONDS
+    while True:
+        try:
+            with _as_os_errors(path):
+                return call()
+        except OSError as error:
+            why = str(error).replace(path, "")
+            if not (_NOT_RUN.search(why) or (idempotent and _BROKEN_OFF.search(why))) or time.monotonic() > deadline:
+                raise
+        time.sleep(0.2)
+
+
 class _DfsFile(io.RawIOBase):
     def __init__(self, file: Any, path: str) -> None:
         self._file, self._path, self._position = file, path, 0
@@ -155,8 +174,9 @@ class _DfsFile(io.RawIOBase):
     def read(self, size: int = -1) -> bytes:
         left = max(len(self._file) - self._position, 0)
         size = left if size is None or size < 0 else min(size, left)
-        with _as_os_errors(self._path):
-            data = self._file.read_range(self._position, size) if size else b""
+        if not size:
+            return b""
+        data = _across_restarts(self._path, lambda: self._file.read_range(self._position, size), idempotent=True)
         self._position += len(data)
         return data
 
@@ -218,18 +238,15 @@ class _Dfs:
             self._client = hdfs_native.Client(system, self._settings)
 
     def status(self, path: str) -> tuple[int, bool, int]:
-        with _as_os_errors(path):
-            found = self._client.get_file_info(path)
+        found = _across_restarts(path, lambda: self._client.get_file_info(path), idempotent=True)
         return found.length, found.isdir, found.modification_time
 
     def children(self, path: str) -> Iterator[tuple[str, int, bool, int]]:
-        with _as_os_errors(path):
-            for found in self._client.list_status(path):
-                yield found.path.rpartition("/")[2], found.length, found.isdir, found.modification_time
+        for found in _across_restarts(path, lambda: list(self._client.list_status(path)), idempotent=True):
+            yield found.path.rpartition("/")[2], found.length, found.isdir, found.modification_time
 
     def open(self, path: str) -> Any:
-        with _as_os_errors(path):
-            return _DfsFile(self._client.read(path), path)
+        return _DfsFile(_across_restarts(path, lambda: self._client.read(path), idempotent=True), path)
 
     def create(self, path: str) -> Any:
         import hdfs_native
@@ -238,20 +255,16 @@ class _Dfs:
         options = hdfs_native.WriteOptions(
             block_size=block_size and int(block_size), replication=replication and int(replication), create_parent=False
         )
-        with _as_os_errors(path):
-            return _NewDfsFile(self._client.create(path, options), path, self._client)
+        return _NewDfsFile(_across_restarts(path, lambda: self._client.create(path, options)), path, self._client)
 
     def make_folders(self, path: str) -> None:
-        with _as_os_errors(path):
-            self._client.mkdirs(path, 0o755, True)
+        _across_restarts(path, lambda: self._client.mkdirs(path, 0o755, True), idempotent=True)
 
     def rename(self, source: str, target: str, replace: bool) -> None:
-        with _as_os_errors(source):
-            self._client.rename(source, target, replace)
+        _across_restarts(source, lambda: self._client.rename(source, target, replace))
 
     def delete(self, path: str, recursive: bool) -> None:
-        with _as_os_errors(path):
-            self._client.delete(path, recursive)
+        _across_restarts(path, lambda: self._client.delete(path, recursive))
 
 
 @functools.cache
@@ -301,8 +314,17 @@ def read_bytes(uri: str) -> bytes:
 
 
 def write_bytes(uri: str, data: bytes) -> None:
-    with create(uri) as file:
-        file.write(data)
+    created = False
+
+    def attempt() -> None:
+        nonlocal created
+        if created:
+            delete(uri)
+        with create(uri) as file:
+            created = True
+            file.write(data)
+
+    _across_restarts(split_uri(uri)[1], attempt, idempotent=True)
 
 
 def make_folders(uri: str) -> None:

@@ -14,6 +14,7 @@ import contextlib
 import importlib
 import json
 import os
+import signal
 import socket
 import sys
 import threading
@@ -148,6 +149,8 @@ def _remove(listing: int) -> None:
     from tusk._tables.files import file_systems
 
     for uri in json.loads(os.pread(listing, os.fstat(listing).st_size, 0)):
+        # The program may be gone, so this process ends itself if the cluster does not answer.
+        signal.alarm(60 if uri.startswith("hdfs:") else 0)
         try:
             file_systems.delete(uri)
         except OSError as error:
