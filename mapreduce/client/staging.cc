@@ -74,8 +74,13 @@ std::string Staging::ApplicationDirectory(const std::string& user,
 }
 
 Status Staging::Prepare(const std::string& directory) {
-  RETURN_IF_ERROR(
-      client::MakeSharedDirectory(*file_system_, root_).WithContext("staging directory"));
+  const Status made = client::MakeSharedDirectory(*file_system_, root_);
+  if (made.code() == Code::kPermissionDenied) {
+    return made.WithContext(
+        "have the superuser run a first job, which makes the staging directory " + root_ +
+        " for all users");
+  }
+  RETURN_IF_ERROR(made.WithContext("staging directory"));
   const std::string user = UserDirectory(file_system_->user());
   RETURN_IF_ERROR(file_system_->Mkdirs(user, kPrivateDirectory).WithContext("staging directory"));
   return file_system_->Mkdirs(directory, kPrivateDirectory);

@@ -17,6 +17,8 @@ start_cluster --workers 2 --ha
 said=$(doctor 2>&1) || fail "a sound cluster has problems: $said"
 expect_contains "$said" "Daemons that answer: 11"
 expect_contains "$said" "no C++ compiler on the PATH"
+said=$(HADOOP_USER_NAME=ann doctor 2>&1) || fail "an ordinary user is told of problems: $said"
+expect_contains "$said" "have the superuser run"
 doctor namenode resourcemanager
 
 finds "dfs.replication is 5, and DataNodes in service are 2: lower it" -D dfs.replication=5

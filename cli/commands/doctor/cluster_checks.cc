@@ -335,7 +335,11 @@ int CheckCluster(Configuration conf, Findings* findings) {
   conf.Set("ipc.client.rpc-timeout.ms", FormatDuration(kPatience));
   conf.Set("dfs.client.failover.max.attempts", conf.IsSet(keys::kNameservices.name) ? "2" : "0");
   std::vector<Daemon> daemons;
-  if (const Status dfs = CheckDfs(conf, &daemons, findings); !dfs.ok()) {
+  if (const Status dfs = CheckDfs(conf, &daemons, findings);
+      dfs.code() == Code::kPermissionDenied) {
+    findings->Note("the DataNodes were not looked at (" + dfs.message() + ")",
+                   "have the superuser run `tusk doctor`");
+  } else if (!dfs.ok()) {
     findings->Problem("the NameNode does not serve (" + dfs.message() + ")", kStartIt);
   }
   if (const Status yarn = CheckYarn(conf, &daemons, findings); !yarn.ok()) {
