@@ -3,7 +3,7 @@
 
 These are the files added after the commit OLDER, tests too. BUILD_DIR is a finished unity build with tests: it
 has the generated headers and each file's options. Most of clang-tidy's time goes into parsing
-headers, so the files of one target are looked at together, as the build compiles them.
+headers, so the files of one target are looked at together, as the build compiles them, and so are neighboring targets.
 
 Exit code 1: something was found. 77: clang-tidy or the history is missing; with TUSK_REQUIRE_COMPAT=1 that is 1.
 """
@@ -23,9 +23,11 @@ OLDER = "4dca78a"
 CLANG_TIDY = "clang-tidy-22"  # Earlier versions also check the system's headers, which takes several times as long.
 # The compiler has to refuse these, and those of a release stay as their authors wrote them.
 LEFT_OUT = re.compile(r"tests/out_of_tree/refused|tests/released/")
+ENTRY_POINT = re.compile(r"^int main\(|^void RunTarget\(", re.MULTILINE)
 
 # The definitions and include paths of a compiler's command line.
 Options = tuple[str, ...]
+Batch = tuple[Options, list[Path]]
 
 
 def git(*arguments: str) -> list[str]:
@@ -49,12 +51,12 @@ def newer_files() -> set[Path]:
     return {ROOT / name for name in set(added + untracked) - older_names() if not LEFT_OUT.match(name)}
 
 
-def batches(build: Path, files: set[Path]) -> list[tuple[Options, list[Path]]]:
+def batches(build: Path, files: set[Path]) -> list[Batch]:
     """Groups `files` into what can be compiled as one, each group with the options that it needs."""
     common = ("-std=c++20", f"-I{ROOT}", f"-I{ROOT}/include", "-isystem", str(build), "-DSPDLOG_COMPILED_LIB",
               "-DSPDLOG_FMT_EXTERNAL", "-DBOOST_ASIO_HAS_CO_AWAIT=1", "-DBOOST_ASIO_HAS_STD_COROUTINE=1")
     left = set(files)
-    found: list[tuple[Options, list[Path]]] = []
+    found: list[Batch] = []
     for entry in json.loads((build / "compile_commands.json").read_text()):
         unit = Path(entry["file"])
         if not unit.name.startswith("unity_"):
@@ -89,6 +91,26 @@ def findings(options: Options, group: list[Path]) -> str:
     return "" if done.returncode == 0 else done.stdout or done.stderr
 
 
+def neighbors(all_batches: list[Batch]) -> list[list[Batch]]:
+    """Groups the batches of one top folder, libraries and tests apart. Each program or fuzz target stays alone."""
+    groups: dict[object, list[Batch]] = collections.defaultdict(list)
+    for options, files in all_batches:
+        is_program = any(ENTRY_POINT.search(path.read_text()) for path in files)
+        is_test = any(option.startswith("-DGTEST") for option in options)
+        ours = tuple(option for option in options if option.startswith("-DTUSK"))
+        groups[files[0] if is_program else (files[0].relative_to(ROOT).parts[0], is_test, ours)].append((options, files))
+    return list(groups.values())
+
+
+def joint_findings(group: list[Batch]) -> str:
+    """Two targets may use one private name, so a finding counts only if a target has it by itself."""
+    said = findings(max((options for options, _ in group), key=len), [path for _, files in group for path in files])
+    if not said or len(group) == 1:
+        return said
+    half = len(group) // 2
+    return joint_findings(group[:half]) + joint_findings(group[half:])
+
+
 def skip(reason: str) -> int:
     print(f"tidy: {reason}")
     return 1 if os.environ.get("TUSK_REQUIRE_COMPAT") == "1" else 77
@@ -103,8 +125,8 @@ def main() -> int:
         files = newer_files()
     except (subprocess.CalledProcessError, FileNotFoundError):
         return skip(f"this tree has no commit {OLDER}, so it cannot tell new files from old: git fetch --unshallow")
-    said = [findings(options, group) for options, group in batches(Path(sys.argv[1]).resolve(), files)]
-    print("".join(said) + f"tidy: {len(files)} files in {len(said)} runs")
+    said = [joint_findings(group) for group in neighbors(batches(Path(sys.argv[1]).resolve(), files))]
+    print("".join(said) + f"tidy: {len(files)} files in {len(said)} groups")
     return 1 if any(said) else 0
 
 

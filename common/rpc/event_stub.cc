@@ -13,7 +13,7 @@ namespace {
 
 namespace wire = proto::hdfs;
 
-RpcServiceOptions ForClientProtocol(RpcServiceOptions options) {
+RpcServiceOptions ForEvents(RpcServiceOptions options) {
   options.protocol = protocols::kClient;
   return options;
 }
@@ -125,7 +125,7 @@ StatusOr<Json> EventAsJson(const wire::EventProto& in) {
 }  // namespace
 
 EventStub::EventStub(RpcClient* client, RpcServiceOptions options)
-    : service_(client, ForClientProtocol(std::move(options))) {}
+    : service_(client, ForEvents(std::move(options))) {}
 
 StatusOr<int64_t> EventStub::CurrentTxid() {
   wire::GetCurrentEditLogTxidResponseProto response;
