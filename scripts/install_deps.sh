@@ -24,7 +24,7 @@ packages=(
   # the build fetches cloudpickle and PySpark's client with these
   python3-pip ca-certificates
 )
-developing=(mold git curl clang-format-19 libgtest-dev libgmock-dev procps python3-venv zsh)
+developing=(mold git curl clang-format-19 libgtest-dev libgmock-dev procps python3-venv zsh zstd)
 deep=(clang-19 libclang-rt-19-dev llvm-19 debootstrap)
 
 dry_run=no

@@ -60,10 +60,15 @@ Rep Plain(StrongId<Tag, Rep> id) {
 template <typename T>
 using PlainType = std::remove_cvref_t<decltype(Plain(std::declval<const T&>()))>;
 
+// fmt::make_format_args takes no temporaries, so they become parameters first.
+template <typename... Values>
+void WriteValues(const Site& site, fmt::string_view format, const Values&... values) {
+  Write(site, {format.data(), format.size()}, fmt::make_format_args(values...));
+}
+
 template <typename... Args>
 void Format(const Site& site, fmt::format_string<PlainType<Args>...> format, const Args&... args) {
-  const fmt::string_view text = format;
-  Write(site, {text.data(), text.size()}, fmt::make_format_args(Plain(args)...));
+  WriteValues(site, format, Plain(args)...);
 }
 
 }  // namespace log_internal
