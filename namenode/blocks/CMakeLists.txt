@@ -3,7 +3,7 @@ tusk_library(
   SRCS block_manager.cc block_manager_recovery.cc block_manager_reports.cc block_manager_views.cc block_map.cc
        datanode_manager.cc decommission.cc early_replicas.cc held_replicas.cc invalidation_queue.cc pending_copies.cc
        placement_policy.cc redundancy.cc redundancy_queue.cc replica_map.cc report_state.cc safe_mode.cc
-       balancer.cc maintenance.cc pending_moves.cc redundancy_moves.cc
+       balancer.cc maintenance.cc node_directory.cc pending_moves.cc redundancy_moves.cc
   DEPS common_base common_concurrent common_protocol common_net)
 tusk_test(namenode_blocks_test
           SRCS block_manager_test.cc decommission_test.cc epoch_test.cc follower_test.cc held_replicas_test.cc

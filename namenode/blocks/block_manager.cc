@@ -268,10 +268,27 @@ void BlockManager::ApplyLocked(const DatanodeJoined& joined, Due* /*due*/) {
 
 // ---- writing ----------------------------------------------------------------------------------
 
+std::vector<NodeIndex> BlockManager::HoldersOf(const std::vector<BlockId>& blocks) const {
+  std::vector<NodeIndex> holders;
+  if (blocks.empty()) return holders;
+  MutexLock lock(mu_);
+  for (const BlockId block : blocks) {
+    if (const UnderConstruction* const pipeline = replicas_.PipelineOf(block)) {
+      for (const ExpectedReplica& replica : pipeline->replicas) holders.push_back(replica.node);
+    } else if (const RecordIndex index = replicas_.Find(block); index != kNoIndex) {
+      for (const ReplicaLink& link : replicas_[index].replicas) {
+        holders.push_back(replicas_.NodeOf(link.storage));
+      }
+    }
+  }
+  return holders;
+}
+
 StatusOr<std::vector<ReplicaTarget>> BlockManager::ChooseTargets(const PlacementRequest& request) {
+  const std::vector<NodeIndex> holders = HoldersOf(request.earlier_blocks);
   std::string left_out;
   std::vector<ReplicaTarget> targets;
-  for (auto& [node, target] : datanodes_->Choose(request, {}, {}, &left_out)) {
+  for (auto& [node, target] : datanodes_->Choose(request, {}, {}, &left_out, holders)) {
     targets.push_back(std::move(target));
   }
   if (static_cast<int32_t>(targets.size()) >= request.minimum) return targets;

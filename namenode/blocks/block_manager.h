@@ -103,7 +103,7 @@ class BlockManager {
   // Targets for the next replicas: the writer's own node first, two racks when they exist, nodes
   // with room and little load. Fewer than request.minimum: kUnavailable with Hadoop's text and, on
   // the same line, why each node was left out.
-  StatusOr<std::vector<ReplicaTarget>> ChooseTargets(const PlacementRequest& request);
+  StatusOr<std::vector<ReplicaTarget>> ChooseTargets(const PlacementRequest& request) EXCLUDES(mu_);
 
   // Whether the minimum of replicas is reported: of a block under construction, of those that are
   // final with the generation stamp and length of `block`. When that becomes so later, an effect
@@ -278,6 +278,8 @@ class BlockManager {
   void CompleteLocked(RecordIndex index) REQUIRES(mu_);
   void ReopenLocked(RecordIndex index) REQUIRES(mu_);
   void RemoveLocked(RecordIndex index) REQUIRES(mu_);
+  // One entry for each replica that these blocks have, or that is being written.
+  std::vector<NodeIndex> HoldersOf(const std::vector<BlockId>& blocks) const EXCLUDES(mu_);
   void SetExpectedLocked(BlockId block, const std::vector<PipelineNode>& nodes) REQUIRES(mu_);
   // The replicas of a committed or complete block that a writer can go on with.
   std::vector<ExpectedReplica> ReplicasToReopenLocked(RecordIndex index) const REQUIRES(mu_);

@@ -43,7 +43,12 @@ struct PlacementRequest {
   bool no_local_write = false;
   bool ignore_client_locality = false;
   std::vector<ReplicaTarget> existing;  // already hold a replica; racks are counted with them
+  std::vector<BlockId> earlier_blocks;  // Of the same file. Their nodes are the later choice.
 };
+
+// A file is spread evenly within each run of this many blocks, which bounds the work for one block.
+// Most sizes of a small cluster divide it.
+inline constexpr uint32_t kBlocksSpreadTogether = 60;
 
 // What a DataNode's message, or the passing of time, means for the namespace. The receiver checks
 // again by id: the file may be gone, the block may be another one by now.

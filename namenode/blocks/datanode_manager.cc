@@ -39,6 +39,7 @@ NodeIndex DatanodeManager::AddLocked(const DatanodeId& id) {
 
 void DatanodeManager::RestoreExpected(const DatanodeId& id) {
   MutexLock lock(mu_);
+  directory_.reset();
   if (const auto known = by_uuid_.find(id.uuid); known != by_uuid_.end()) {
     DatanodeDescriptor& node = nodes_[known->second];
     if (!node.registered) node.info.id = id;  // it has moved since
@@ -53,6 +54,7 @@ DatanodeManager::Registered DatanodeManager::Register(const DatanodeRegistration
                                                       const std::string& rack) {
   Registered result;
   MutexLock lock(mu_);
+  directory_.reset();
   for (NodeIndex i = 0; i < nodes_.size(); ++i) {
     DatanodeDescriptor& other = nodes_[i];
     if (other.info.id.uuid == registration.id.uuid ||
@@ -110,6 +112,9 @@ void DatanodeManager::TakeHeartbeat(NodeIndex index, const Heartbeat& heartbeat,
   MutexLock lock(mu_);
   DatanodeDescriptor& node = nodes_[index];
   node.last_heartbeat = clock_->Now();
+  if (directory_.has_value() && node.alive) {
+    directory_->AddStreams(int64_t{heartbeat.xceiver_count} - node.info.xceiver_count);
+  }
   node.info.xceiver_count = heartbeat.xceiver_count;
   node.info.num_blocks = num_blocks;
   node.transfers_in_progress = heartbeat.transfers_in_progress;
@@ -148,6 +153,7 @@ void DatanodeManager::Disconnect(NodeIndex index) {
 void DatanodeManager::Revive(NodeIndex index, bool reported) {
   MutexLock lock(mu_);
   DatanodeDescriptor& node = nodes_[index];
+  directory_.reset();
   node.alive = node.connected = true;
   node.reported = reported;
   node.last_heartbeat = clock_->Now();
@@ -181,6 +187,7 @@ std::vector<NodeIndex> DatanodeManager::ExpireSilent(TimePoint as_of) {
     if (node.alive) dead.push_back(i);
     node.alive = node.connected = node.expected = false;
   }
+  if (!dead.empty()) directory_.reset();
   if (now - scheduled_swept_at_ > kScheduledExpiry) {
     scheduled_swept_at_ = now;
     for (DatanodeDescriptor& node : nodes_) {
@@ -201,6 +208,7 @@ bool DatanodeManager::HasLostStorage(NodeIndex index, const std::string& storage
 
 void DatanodeManager::SetRack(NodeIndex index, const std::string& rack) {
   MutexLock lock(mu_);
+  directory_.reset();
   nodes_[index].info.network_location = rack;
   rack_of_host_[nodes_[index].info.id.ip_addr] = rack;
 }
@@ -284,16 +292,19 @@ std::vector<std::pair<size_t, NodeStatus>> DatanodeManager::SortedFor(
 
 std::vector<std::pair<NodeIndex, ReplicaTarget>> DatanodeManager::Choose(
     const PlacementRequest& request, const std::vector<NodeIndex>& existing,
-    const std::vector<NodeIndex>& excluded, std::string* left_out) {
+    const std::vector<NodeIndex>& excluded, std::string* left_out,
+    const std::vector<NodeIndex>& file_holders) {
   std::vector<std::pair<NodeIndex, ReplicaTarget>> targets;
   MutexLock lock(mu_);
-  Placement placement = ChoosePlacement(nodes_, request,
+  if (!directory_.has_value()) directory_.emplace(nodes_);
+  Placement placement = ChoosePlacement(nodes_, *directory_, request,
                                         {.now = clock_->Now(),
                                          .stale_interval = options_.stale_interval,
                                          .consider_load = options_.consider_load,
                                          .load_factor = options_.load_factor,
                                          .existing = existing,
-                                         .excluded = excluded},
+                                         .excluded = excluded,
+                                         .file_holders = file_holders},
                                         &random_);
   if (left_out != nullptr) *left_out = std::move(placement.left_out);
   for (const Placement::Choice& choice : placement.choices) {

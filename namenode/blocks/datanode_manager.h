@@ -132,11 +132,11 @@ class DatanodeManager {
                                                        const std::string& client_host) const
       EXCLUDES(mu_);
 
-  // `left_out` may be null.
-  std::vector<std::pair<NodeIndex, ReplicaTarget>> Choose(const PlacementRequest& request,
-                                                          const std::vector<NodeIndex>& existing,
-                                                          const std::vector<NodeIndex>& excluded,
-                                                          std::string* left_out) EXCLUDES(mu_);
+  // `left_out` may be null. The lists are those of PlacementContext.
+  std::vector<std::pair<NodeIndex, ReplicaTarget>> Choose(
+      const PlacementRequest& request, const std::vector<NodeIndex>& existing,
+      const std::vector<NodeIndex>& excluded, std::string* left_out,
+      const std::vector<NodeIndex>& file_holders = {}) EXCLUDES(mu_);
   // A storage of this node with room for a replica of `bytes`, if it has one.
   std::optional<ReplicaTarget> PlaceOn(NodeIndex node, int64_t bytes) const EXCLUDES(mu_);
   NodeIndex ChooseExcessOf(const std::vector<NodeIndex>& holders, NodeIndex hint,
@@ -159,6 +159,7 @@ class DatanodeManager {
   mutable Mutex mu_;
   mutable Random random_ GUARDED_BY(mu_);
   std::vector<DatanodeDescriptor> nodes_ GUARDED_BY(mu_);
+  std::optional<NodeDirectory> directory_ GUARDED_BY(mu_);  // Empty while it is out of date.
   std::unordered_map<std::string, NodeIndex> by_uuid_ GUARDED_BY(mu_);
   std::unordered_map<std::string, std::string> rack_of_host_ GUARDED_BY(mu_);  // by address
   std::vector<DatanodeInfo> listed_hosts_ GUARDED_BY(mu_);

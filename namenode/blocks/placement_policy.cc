@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <unordered_map>
 #include <unordered_set>
 
 #include "common/protocol/worker_admin.h"
@@ -12,6 +11,10 @@ namespace tusk::namenode {
 namespace {
 
 constexpr size_t kMaxNodesInText = 20;
+// A replica's node is chosen among this many, however large the cluster is.
+constexpr size_t kSampleSize = 16;
+// Up to this many streams, a node is not busy even if all others are idle.
+constexpr double kFewStreams = 4;
 
 int64_t Megabytes(int64_t bytes) {
   return bytes >> 20;
@@ -20,22 +23,20 @@ int64_t Megabytes(int64_t bytes) {
 // One run of the policy. Passes get more and more lenient; what was chosen stays.
 class Chooser {
  public:
-  Chooser(const std::vector<DatanodeDescriptor>& nodes, const PlacementRequest& request,
-          const PlacementContext& context, Random* random)
-      : nodes_(nodes), request_(request), context_(context), random_(random) {
+  Chooser(const std::vector<DatanodeDescriptor>& nodes, const NodeDirectory& directory,
+          const PlacementRequest& request, const PlacementContext& context, Random* random)
+      : nodes_(nodes),
+        directory_(directory),
+        request_(request),
+        context_(context),
+        random_(random) {
     for (const NodeIndex node : context.existing) Occupy(node);
     OccupyNamed(request.existing);
     for (const DatanodeId& id : request.excluded) {
       id.uuid.empty() ? excluded_addresses_.insert(id.XferAddr()) : excluded_uuids_.insert(id.uuid);
     }
-    for (const DatanodeDescriptor& node : nodes) {
-      if (!node.alive) continue;
-      racks_.insert(node.info.network_location);
-      total_load_ += node.info.xceiver_count;
-      ++alive_;
-    }
     const int wanted = request.additional + static_cast<int>(occupied_.size());
-    const int racks = static_cast<int>(racks_.size());
+    const int racks = directory.racks();
     max_per_rack_ = racks <= 1 ? wanted : (wanted - 1) / racks + 2;
   }
 
@@ -69,89 +70,85 @@ class Chooser {
 
   // In the order in which the client names them.
   void OccupyNamed(const std::vector<ReplicaTarget>& replicas) {
-    if (replicas.empty()) return;
-    std::unordered_map<std::string, NodeIndex> by_uuid;
-    for (NodeIndex i = 0; i < nodes_.size(); ++i) by_uuid.emplace(nodes_[i].info.id.uuid, i);
     for (const ReplicaTarget& replica : replicas) {
-      const auto it = by_uuid.find(replica.node.id.uuid);
-      if (it != by_uuid.end() && occupied_.count(it->second) == 0) Occupy(it->second);
+      const std::span<const NodeIndex> named = directory_.Named(replica.node.id.uuid);
+      if (!named.empty() && !occupied_.contains(named.back())) Occupy(named.back());
     }
   }
 
   const std::string& RackOf(NodeIndex node) const { return nodes_[node].info.network_location; }
 
   void TakeFavored() {
-    if (request_.favored_nodes.empty()) return;
-    std::unordered_map<std::string, size_t> places;  // a name's first place in the list
-    for (size_t i = 0; i < request_.favored_nodes.size(); ++i) {
-      places.emplace(request_.favored_nodes[i], i);
-    }
-    std::multimap<size_t, NodeIndex> favored;
-    for (NodeIndex i = 0; i < nodes_.size(); ++i) {
-      const DatanodeId& id = nodes_[i].info.id;
-      size_t first = request_.favored_nodes.size();
-      for (const std::string& name : {id.ip_addr, id.host_name, id.XferAddr(),
-                                      id.host_name + ":" + std::to_string(id.xfer_port)}) {
-        const auto place = places.find(name);
-        if (place != places.end()) first = std::min(first, place->second);
+    for (const std::string& name : request_.favored_nodes) {
+      for (const NodeIndex node : directory_.Named(name)) {
+        if (Wanted() && Fits(node, nullptr)) Take(node);
       }
-      if (first < request_.favored_nodes.size()) favored.emplace(first, i);
-    }
-    for (const auto& [place, node] : favored) {
-      if (Wanted()) TakeIfFits(node);
     }
   }
 
   // The rule for the next replica, from how many there are. False when nobody fits any more.
   bool TakeNext() {
-    const size_t have = order_.size();
-    if (have == 0) return TakeWriters() || TakeOnRack({});
-    if (have == 1) return TakeOffRack(RackOf(order_[0])) || TakeOnRack({});
+    const NodePool anywhere{directory_.live()};
+    if (order_.empty()) {
+      if (TakeWriters()) return true;
+      first_is_arbitrary_ = TakeFrom(anywhere);
+      return first_is_arbitrary_;
+    }
     const bool spread = per_rack_.size() > 1;
-    if (!spread && racks_.size() > 1 && TakeOffRack(RackOf(order_[0]))) return true;
-    // On the second's rack; when the writer's node came from outside, beside what is there.
-    if (have == 2 && spread && TakeOnRack(RackOf(order_[1]))) return true;
-    return TakeOnRack({});
+    if (!spread && TakeFrom(directory_.LiveOutside(RackOf(order_[0])))) return true;
+    if (spread && order_.size() == 2 && TakeThird()) return true;
+    return TakeFrom(anywhere);
   }
 
   bool TakeWriters() {
     if (request_.ignore_client_locality || request_.writer_host.empty()) return false;
-    std::string rack;
-    std::vector<NodeIndex> local;
-    for (NodeIndex i = 0; i < nodes_.size(); ++i) {
-      if (nodes_[i].info.id.ip_addr != request_.writer_host) continue;
-      rack = RackOf(i);
-      if (Fits(i, nullptr)) local.push_back(i);
-    }
-    if (!local.empty()) return TakeBest(local);
-    return !rack.empty() && TakeOnRack(rack);
+    const std::span<const NodeIndex> local = directory_.Named(request_.writer_host);
+    if (local.empty()) return false;
+    return TakeFrom({local}) || TakeFrom({directory_.LiveOn(RackOf(local.back()))});
   }
 
-  // An empty rack: anywhere.
-  bool TakeOnRack(const std::string& rack) {
+  // The third replica shares the second's rack. Where the first two may change places, either rack
+  // will do: otherwise the emptier rack would always get the first replica, and so only one.
+  bool TakeThird() {
+    NodePool pool{directory_.LiveOn(RackOf(order_[1]))};
+    if (first_is_arbitrary_) pool.back = directory_.LiveOn(RackOf(order_[0]));
+    if (!TakeFrom(pool)) return false;
+    if (RackOf(order_[2]) == RackOf(order_[0])) std::swap(result_.choices[0], result_.choices[1]);
+    return true;
+  }
+
+  // Of the nodes that have least of the file, takes the less loaded of two drawn at random. Loads
+  // are a heartbeat old, so always taking the least loaded would send all writers to one node.
+  bool TakeFrom(const NodePool& pool) {
+    std::vector<NodeIndex> best;
+    ptrdiff_t fewest = 0;
+    for (const NodeIndex node : SampleFitting(pool)) {
+      const ptrdiff_t held = std::ranges::count(context_.file_holders, node);
+      if (!best.empty() && held > fewest) continue;
+      if (held < fewest) best.clear();
+      fewest = held;
+      best.push_back(node);
+    }
+    if (best.empty()) return false;
+    const NodeIndex a = best[random_->Below(best.size())];
+    const NodeIndex b = best[random_->Below(best.size())];
+    Take(Load(b) < Load(a) ? b : a);
+    return true;
+  }
+
+  // The whole pool is visited only if it is small, or if no node of the sample fits.
+  std::vector<NodeIndex> SampleFitting(const NodePool& pool) {
     std::vector<NodeIndex> fitting;
-    for (NodeIndex i = 0; i < nodes_.size(); ++i) {
-      if ((rack.empty() || RackOf(i) == rack) && Fits(i, nullptr)) fitting.push_back(i);
+    const auto consider = [&](NodeIndex node) {
+      ++result_.nodes_considered;
+      if (Fits(node, nullptr)) fitting.push_back(node);
+    };
+    if (pool.size() > kSampleSize) {
+      for (size_t i = 0; i < kSampleSize; ++i) consider(pool[random_->Below(pool.size())]);
+      if (!fitting.empty()) return fitting;
     }
-    return TakeBest(fitting);
-  }
-
-  bool TakeOffRack(const std::string& rack) {
-    std::vector<NodeIndex> fitting;
-    for (NodeIndex i = 0; i < nodes_.size(); ++i) {
-      if (RackOf(i) != rack && Fits(i, nullptr)) fitting.push_back(i);
-    }
-    return TakeBest(fitting);
-  }
-
-  bool TakeIfFits(NodeIndex node) { return Fits(node, nullptr) && Take(node); }
-
-  // The less loaded of two drawn at random.
-  bool TakeBest(const std::vector<NodeIndex>& fitting) {
-    if (fitting.empty()) return false;
-    const NodeIndex a = fitting[random_->Below(fitting.size())];
-    const NodeIndex b = fitting[random_->Below(fitting.size())];
-    return Take(Load(b) < Load(a) ? b : a);
+    for (size_t i = 0; i < pool.size(); ++i) consider(pool[i]);
+    return fitting;
   }
 
   // Streams and what was lately given, then how full it is.
@@ -164,10 +161,9 @@ class Chooser {
     return info.xceiver_count + static_cast<double>(nodes_[i].scheduled.size()) + full;
   }
 
-  bool Take(NodeIndex node) {
+  void Take(NodeIndex node) {
     result_.choices.push_back({node, StorageWithRoom(nodes_[node], request_.block_size_bytes)});
     Occupy(node);
-    return true;
   }
 
   bool ExcludedByClient(const DatanodeDescriptor& node) const {
@@ -177,9 +173,8 @@ class Chooser {
   }
 
   bool TooBusy(const DatanodeDescriptor& node) const {
-    if (!context_.consider_load || alive_ == 0) return false;
-    const double average = static_cast<double>(total_load_) / alive_;
-    return node.info.xceiver_count > std::max(1.0, average * context_.load_factor);
+    const double most = std::max(kFewStreams, directory_.MeanStreams() * context_.load_factor);
+    return context_.consider_load && node.info.xceiver_count > most;
   }
 
   // With `why`, says what is wrong with the node.
@@ -240,20 +235,19 @@ class Chooser {
   }
 
   const std::vector<DatanodeDescriptor>& nodes_;
+  const NodeDirectory& directory_;
   const PlacementRequest& request_;
   const PlacementContext& context_;
   Random* const random_;
 
   std::unordered_set<std::string> excluded_uuids_;
   std::unordered_set<std::string> excluded_addresses_;
-  std::set<std::string> racks_;  // of live nodes
-  int64_t total_load_ = 0;
-  int alive_ = 0;
   int max_per_rack_ = 0;
 
   std::set<NodeIndex> occupied_;
   std::vector<NodeIndex> order_;  // replicas there are, oldest first
   std::map<std::string, int> per_rack_;
+  bool first_is_arbitrary_ = false;  // Neither the writer nor a wish has decided it.
   bool allow_stale_ = false;
   bool allow_busy_ = false;
   bool allow_crowded_ = false;
@@ -263,9 +257,9 @@ class Chooser {
 }  // namespace
 
 Placement ChoosePlacement(const std::vector<DatanodeDescriptor>& nodes,
-                          const PlacementRequest& request, const PlacementContext& context,
-                          Random* random) {
-  return Chooser(nodes, request, context, random).Run();
+                          const NodeDirectory& directory, const PlacementRequest& request,
+                          const PlacementContext& context, Random* random) {
+  return Chooser(nodes, directory, request, context, random).Run();
 }
 
 size_t StorageWithRoom(const DatanodeDescriptor& node, int64_t bytes) {

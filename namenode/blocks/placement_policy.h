@@ -1,9 +1,9 @@
 // Chooses where new replicas go. A pure function of the nodes as they stand and a Random.
 //
 // Hadoop's default policy: the first replica on the writer's own node, the second on another rack,
-// the third on the second's rack, more of them anywhere with racks filled evenly. Of the nodes that
-// fit, two are drawn and the less loaded one is taken. Who does not fit: full, excluded, dead,
-// suspect, leaving; stale or busy ones are the last choice instead of none.
+// the third on the second's rack, more of them anywhere with racks filled evenly. Of a sample of
+// the nodes that fit, one is taken that has least of the file so far, and little load. Who does not
+// fit: full, excluded, dead, suspect, leaving; stale or busy ones are the last choice instead of none.
 //
 // Owns:    nothing; it keeps nothing between two calls.
 // Threads: thread-safe, but for the Random, which is the caller's. Called under DatanodeManager's
@@ -18,6 +18,7 @@
 #include "common/base/random.h"
 #include "namenode/blocks/block_types.h"
 #include "namenode/blocks/datanode_descriptor.h"
+#include "namenode/blocks/node_directory.h"
 
 namespace tusk::namenode {
 
@@ -28,6 +29,8 @@ struct PlacementContext {
   double load_factor = 2.0;
   std::vector<NodeIndex> existing;  // hold a replica (or will): their racks count
   std::vector<NodeIndex> excluded;  // by us, beside the request's own
+  // One entry for each replica of the request's earlier_blocks.
+  std::vector<NodeIndex> file_holders;
 };
 
 struct Placement {
@@ -38,11 +41,12 @@ struct Placement {
   std::vector<Choice> choices;
   // Why the others were left out: "127.0.10.1:9866 (no room: 10 MB left, 128 MB needed), ...".
   std::string left_out;
+  size_t nodes_considered = 0;  // A measure of the work done.
 };
 
 Placement ChoosePlacement(const std::vector<DatanodeDescriptor>& nodes,
-                          const PlacementRequest& request, const PlacementContext& context,
-                          Random* random);
+                          const NodeDirectory& directory, const PlacementRequest& request,
+                          const PlacementContext& context, Random* random);
 
 // The storage with most room that is not failed; the list's end when none has enough. A node that has others
 // keeps nothing in memory, where a replica would end with the power.

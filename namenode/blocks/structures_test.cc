@@ -240,8 +240,10 @@ class PlacementTest : public ::testing::Test {
     }
   }
   std::vector<NodeIndex> Choose(PlacementRequest request) {
-    const Placement placement =
-        ChoosePlacement(nodes_, request, {.stale_interval = std::chrono::seconds(3)}, &random_);
+    const Placement placement = ChoosePlacement(
+        nodes_, NodeDirectory(nodes_), request,
+        {.stale_interval = std::chrono::seconds(3), .file_holders = file_holders_}, &random_);
+    nodes_considered_ = placement.nodes_considered;
     left_out_ = placement.left_out;
     std::vector<NodeIndex> chosen;
     for (const auto& choice : placement.choices) chosen.push_back(choice.node);
@@ -251,8 +253,47 @@ class PlacementTest : public ::testing::Test {
 
   Random random_{TestSeed()};
   std::vector<DatanodeDescriptor> nodes_;
+  std::vector<NodeIndex> file_holders_;
   std::string left_out_;
+  size_t nodes_considered_ = 0;
 };
+
+TEST_F(PlacementTest, AFileFromOutsideIsSpreadEvenlyAlsoWhereOneNodeHasAFewStreams) {
+  SetNodes({"/a", "/a", "/a"});
+  nodes_[2].info.xceiver_count = 2;
+  for (int block = 1; block <= 30; ++block) {
+    for (const NodeIndex node : Choose({.additional = 2})) file_holders_.push_back(node);
+    for (NodeIndex node = 0; node < 3; ++node) {
+      EXPECT_NEAR(std::ranges::count(file_holders_, node), block * 2 / 3.0, 0.7);
+    }
+  }
+}
+
+TEST_F(PlacementTest, TwoRacksGetEqualSharesOfAFileWithThreeReplicas) {
+  SetNodes({"/a", "/a", "/a", "/b", "/b", "/b"});
+  for (int block = 0; block < 60; ++block) {
+    const std::vector<NodeIndex> chosen = Choose({.additional = 3});
+    ASSERT_THAT(chosen, SizeIs(3));
+    EXPECT_NE(RackOf(chosen[0]), RackOf(chosen[1]));
+    EXPECT_EQ(RackOf(chosen[1]), RackOf(chosen[2]));
+    file_holders_.insert(file_holders_.end(), chosen.begin(), chosen.end());
+  }
+  for (NodeIndex node = 0; node < 6; ++node) EXPECT_EQ(std::ranges::count(file_holders_, node), 30);
+}
+
+TEST_F(PlacementTest, ALargeClusterIsSampledAndItsLastNodeWithRoomIsStillFound) {
+  SetNodes(std::vector<std::string>(2000, "/a"));
+  SetNodes({"/b", "/b"});
+  EXPECT_THAT(Choose({.additional = 3, .writer_host = "10.0.0.7"}),
+              UnorderedElementsAre(7u, 2000u, 2001u));
+  EXPECT_LT(nodes_considered_, 50u);
+  EXPECT_THAT(Choose({.additional = 3}), SizeIs(3));
+  EXPECT_LT(nodes_considered_, 50u);
+
+  for (DatanodeDescriptor& node : nodes_) node.info.remaining_bytes = 0;
+  nodes_[1234].info.remaining_bytes = int64_t{1} << 30;
+  EXPECT_THAT(Choose({.additional = 3}), ElementsAre(1234u));
+}
 
 TEST_F(PlacementTest, FirstOnTheWritersNodeSecondOnAnotherRackThirdBesideTheSecond) {
   SetNodes({"/a", "/a", "/a", "/b", "/b", "/b"});
@@ -303,8 +344,9 @@ TEST_F(PlacementTest, MemoryIsTakenOnlyWhereANodeHasNothingElse) {
       .storage_uuid = "RAM", .type = StorageType::kRamDisk, .remaining_bytes = int64_t{200} << 30};
   for (DatanodeDescriptor& node : nodes_) node.storages.insert(node.storages.begin(), memory);
   nodes_[1].storages.pop_back();
-  const Placement placement = ChoosePlacement(
-      nodes_, {.additional = 2}, {.stale_interval = std::chrono::seconds(3)}, &random_);
+  const Placement placement =
+      ChoosePlacement(nodes_, NodeDirectory(nodes_), {.additional = 2},
+                      {.stale_interval = std::chrono::seconds(3)}, &random_);
   ASSERT_THAT(placement.choices, SizeIs(2));
   for (const auto& choice : placement.choices) {
     EXPECT_EQ(choice.storage, choice.node == 1 ? 0u : 1u);

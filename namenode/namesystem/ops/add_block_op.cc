@@ -102,6 +102,9 @@ StatusOr<std::optional<LocatedBlock>> AllocateBlock(OpContext& ns, const Caller&
   request.favored_nodes = args.favored_nodes;
   request.no_local_write = args.no_local_write;
   request.ignore_client_locality = args.ignore_client_locality;
+  for (uint32_t i = count - count % kBlocksSpreadTogether; i < count; ++i) {
+    request.earlier_blocks.push_back(file->blocks[i].id);
+  }
   ASSIGN_OR_RETURN(const std::vector<ReplicaTarget> targets, ns.blocks().ChooseTargets(request));
   proto::edits::EditOp op;
   if (previous == PreviousIs::kPenultimate) {

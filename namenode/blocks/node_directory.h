@@ -1,0 +1,60 @@
+// An index of the DataNodes by rack, name and uuid, so that placing a block need not visit them all.
+//
+// Threads: not thread-safe; the DatanodeManager's lock guards it.
+// Life:    a snapshot. It must be built again after a node has joined, died or changed its rack.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "namenode/blocks/datanode_descriptor.h"
+
+namespace tusk::namenode {
+
+// Nodes to choose from: two lists that are read as one.
+struct NodePool {
+  std::span<const NodeIndex> front;
+  std::span<const NodeIndex> back;
+
+  size_t size() const { return front.size() + back.size(); }
+  NodeIndex operator[](size_t i) const {
+    return i < front.size() ? front[i] : back[i - front.size()];
+  }
+};
+
+class NodeDirectory {
+ public:
+  explicit NodeDirectory(const std::vector<DatanodeDescriptor>& nodes);
+
+  std::span<const NodeIndex> live() const { return live_; }
+  std::span<const NodeIndex> LiveOn(const std::string& rack) const;
+  NodePool LiveOutside(const std::string& rack) const;
+  // The number of racks that have a live node.
+  int racks() const { return static_cast<int>(racks_.size()); }
+
+  // `name` is a uuid, or an IP address or host name with or without the data port. Dead nodes are
+  // found too.
+  std::span<const NodeIndex> Named(const std::string& name) const;
+
+  // The mean number of data streams on a live node.
+  double MeanStreams() const;
+  // Keeps that mean current when a live node reports `more` streams than before.
+  void AddStreams(int64_t more) { streams_ += more; }
+
+ private:
+  struct Range {
+    size_t begin = 0;
+    size_t size = 0;
+  };
+  Range RangeOf(const std::string& rack) const;
+
+  std::vector<NodeIndex> live_;                   // The nodes of a rack are adjacent.
+  std::unordered_map<std::string, Range> racks_;  // Ranges of live_.
+  std::unordered_map<std::string, std::vector<NodeIndex>> by_name_;
+  int64_t streams_ = 0;
+};
+
+}  // namespace tusk::namenode
