@@ -22,6 +22,11 @@
     <description>Whether applications may be submitted and killed at the ResourceManager's HTTP port.</description>
   </property>
   <property>
+    <name>tusk.resourcemanager.gateway.file</name>
+    <value></value>
+    <description>The list of daemons whose pages are also served at the ResourceManager's HTTP port; `tusk cluster start` writes it. Empty: none.</description>
+  </property>
+  <property>
     <name>yarn.resourcemanager.webapp.address</name>
     <value>${yarn.resourcemanager.hostname}:8088</value>
     <description>host:port of the ResourceManager's web page and metrics.</description>

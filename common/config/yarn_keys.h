@@ -27,6 +27,12 @@ inline constexpr BoolKey kRestChangesEnabled{
     .name = "yarn.webapp.enable-rest-app-submissions",
     .fallback = false,
     .doc = "Whether applications may be submitted and killed at the ResourceManager's HTTP port."};
+inline constexpr StringKey kGatewayFile{
+    .name = "tusk.resourcemanager.gateway.file",
+    .fallback = "",
+    .doc =
+        "The list of daemons whose pages are also served at the ResourceManager's HTTP port; "
+        "`tusk cluster start` writes it. Empty: none."};
 inline constexpr StringKey kResourceManagerWebAddress{
     .name = "yarn.resourcemanager.webapp.address",
     .fallback = "${yarn.resourcemanager.hostname}:8088",
@@ -275,6 +281,7 @@ inline constexpr KeyRef kYarnKeys[] = {
     &kResourceManagerAddress,
     &kResourceManagerSchedulerAddress,
     &kRestChangesEnabled,
+    &kGatewayFile,
     &kResourceManagerWebAddress,
     &kResourceManagerAdminAddress,
     &kResourceManagerHaEnabled,

@@ -21,14 +21,16 @@ HttpExchange::HttpExchange(Socket socket, HostPort server, const HttpClientOptio
       parser_(std::make_unique<MessageParser>(MessageParser::Kind::kResponse,
                                               options.max_header_bytes)) {}
 
-Status HttpExchange::Begin(std::string_view method, std::string_view target, bool has_body) {
+Status HttpExchange::Begin(std::string_view method, std::string_view target, bool has_body,
+                           const HttpHeaders& headers) {
   has_body_ = has_body;
   const char* const framing =
       has_body ? "Content-Type: application/octet-stream\r\nTransfer-Encoding: chunked\r\n"
                : "Content-Length: 0\r\n";
-  return socket_.SendAll(std::string(method) + " " + std::string(target) + " HTTP/1.1\r\nHost: " +
-                             server_.ToString() + "\r\nConnection: close\r\n" + framing + "\r\n",
-                         NextDeadline());
+  std::string head = std::string(method) + " " + std::string(target) +
+                     " HTTP/1.1\r\nHost: " + server_.ToString() + "\r\nConnection: close\r\n";
+  for (const auto& [name, value] : headers.fields()) head += name + ": " + value + "\r\n";
+  return socket_.SendAll(head + framing + "\r\n", NextDeadline());
 }
 
 Status HttpExchange::Write(std::string_view piece) {

@@ -17,7 +17,7 @@
 
 namespace tusk {
 
-class HttpExchange {
+class HttpExchange final : public HttpBodyReader {
  public:
   // Connects. The server has been sent nothing when this fails.
   static StatusOr<std::unique_ptr<HttpExchange>> Connect(const HostPort& server,
@@ -26,14 +26,15 @@ class HttpExchange {
   const HostPort& server() const { return server_; }
 
   // Sends the header. `target` is the encoded path and query.
-  Status Begin(std::string_view method, std::string_view target, bool has_body);
+  Status Begin(std::string_view method, std::string_view target, bool has_body,
+               const HttpHeaders& headers = {});
   Status Write(std::string_view piece);
   // Whether the server has answered or closed already, which it does to refuse a body.
   bool HasAnswer();
   // Returns the answer without its body. The request's body is ended first, unless `breaks_off`.
   StatusOr<HttpClientResponse> Finish(bool breaks_off = false);
   // Up to `size` bytes of the answer's body; 0 at its end.
-  StatusOr<size_t> Read(char* to, size_t size);
+  StatusOr<size_t> Read(char* to, size_t size) override;
   // All of it. kResourceExhausted beyond max_body_bytes.
   StatusOr<std::string> ReadAll();
 

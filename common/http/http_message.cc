@@ -14,6 +14,10 @@ bool ParseOffset(std::string_view text, int64_t* value) {
 
 }  // namespace
 
+void HttpHeaders::Remove(std::string_view name) {
+  std::erase_if(fields_, [&](const auto& field) { return EqualsIgnoringCase(field.first, name); });
+}
+
 std::string_view HttpHeaders::Get(std::string_view name) const {
   for (const auto& [field, value] : fields_) {
     if (EqualsIgnoringCase(field, name)) return value;

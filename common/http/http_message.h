@@ -22,6 +22,7 @@ class HttpHeaders {
   void Add(std::string name, std::string value) {
     fields_.emplace_back(std::move(name), std::move(value));
   }
+  void Remove(std::string_view name);
   // "" when absent.
   std::string_view Get(std::string_view name) const;
   bool Has(std::string_view name) const;

@@ -1,16 +1,20 @@
-"""page_links.py FIRST_URL VERSION BROWSER...: the walk of page_links_test.sh, on a screen 400 pixels wide."""
+"""page_links.py FIRST_URL VERSION DOWNLOADS BROWSER...: the walk of page_links_test.sh, on a screen 400 pixels wide."""
 
+import os
 import re
 import sys
+import time
 
-from browser import Browser
+from browser import PATIENCE_SECONDS, Browser
+from forwarded_port import forward
 
 HEADER = ["Files (nn1)", "Files (nn2)", "Workers", "Jobs (rm1)", "Jobs (rm2)", "History"]
 TASKS_ERROR = "no price in line 42"
 
 
 class Walk:
-    def __init__(self, browser, version):
+    def __init__(self, browser, version, origin):
+        self.origin = origin
         self.browser = browser
         self.version = version
         self.header = None
@@ -20,11 +24,14 @@ class Walk:
         page = self.browser.evaluate(
             """({url: location.href, title: document.title, text: document.body.innerText,
                  header: [...document.querySelectorAll('header a')].map(a => [a.innerText, a.href]),
+                 targets: [...document.querySelectorAll('a, form')].map(a => a.href || a.action), origin: window.origin,
                  overflow: document.documentElement.scrollWidth - document.documentElement.clientWidth})"""
         )
         assert page["title"].startswith(title), page
         for text in (f"Tusk {self.version}", *texts):
             assert text in page["text"], (text, page)
+        assert all(url.startswith(self.origin) for url in [page["url"], *page["targets"]]), page
+        assert page["origin"] == "null", f"not sandboxed: {page}"
         links = dict(page["header"])
         assert list(links) == HEADER, page
         # A ResourceManager's page leads to its own list of workers, and either may be the active one.
@@ -74,16 +81,32 @@ class Walk:
             self.browser.follow("Log of the failed task", within="#failure")
             self.expect_failed_tasks_log()
 
+    def download(self, folder):
+        for namenode in HEADER[:2]:
+            self.go(namenode, "Files")
+            if self.browser.evaluate("document.querySelector('.subtitle .state').innerText") == "ACTIVE":
+                break
+        self.go("Browse", "", "a photo")
+        self.go("a photo", "", "127.0.10.1")
+        self.browser.call("Browser.setDownloadBehavior", behavior="allow", downloadPath=folder)
+        self.browser.evaluate("(document.querySelector('a[href*=OPEN]').click(), true)")
+        deadline = time.monotonic() + PATIENCE_SECONDS
+        while not os.path.exists(f"{folder}/a photo"):
+            assert time.monotonic() < deadline, os.listdir(folder)
+            time.sleep(0.05)
+
 
 def main():
-    first_url, version, *command = sys.argv[1:]
+    first_url, version, downloads, *command = sys.argv[1:]
+    origin = forward(first_url)
     with Browser(command, width=400) as browser:
-        browser.open(first_url)
-        walk = Walk(browser, version)
+        browser.open(origin)
+        walk = Walk(browser, version, origin)
         walk.expect("Jobs", "FAILED", "RUNNING", "Memory in use")
         walk.daemons()
         walk.running_job()
         walk.failed_job()
+        walk.download(downloads)
 
 
 main()

@@ -1,6 +1,6 @@
 #!/bin/bash
 # From the one address that `tusk cluster start` prints, a browser follows links to every kind of page of a
-# cluster with two NameNodes, and to the log of a failed task.
+# cluster with two NameNodes, to the log of a failed task and to a download. It reaches nothing but one forwarded port.
 # TIMEOUT: 180 s
 . "$(dirname "$0")/../lib/cluster.sh"
 . "$(dirname "$0")/../lib/pages.sh"
@@ -13,6 +13,8 @@ yarn rmadmin -transitionToStandby rm1
 active=http://$(conf_value yarn.resourcemanager.webapp.address.rm2)/
 
 echo line | tusk dfs -put - /in
+head -c 20m /dev/urandom >"$scratch/photo"
+tusk dfs -D dfs.blocksize=8m -put "$scratch/photo" "/a photo"
 map_with() {  # NAME COMMAND
   mapred streaming -D mapreduce.job.name="$1" -D mapreduce.map.maxattempts=1 -numReduceTasks 0 \
     -input /in -output "/$1" -mapper "$2"
@@ -31,8 +33,10 @@ eventually 30 says "$active" ">FAILED<"
 knows_journals() { [ "$(fetch "http://$(conf_value dfs.namenode.http-address.ns1.nn2)/" | grep -c '>healthy<')" = 3 ]; }
 eventually 30 knows_journals
 
+browser=("${browser[@]/EXCLUDE 127.0.\*/EXCLUDE 127.0.0.1}")
 PYTHONPATH=$(dirname "$0")/../lib python3 -B "$(dirname "$0")/page_links.py" "$first" \
-  "$(tusk version | sed -n 's/^Tusk //p')" "${browser[@]}"
+  "$(tusk version | sed -n 's/^Tusk //p')" "$scratch" "${browser[@]}"
+cmp "$scratch/photo" "$scratch/a photo"
 touch "$scratch/go"
 wait "$waiting"
 

@@ -144,12 +144,13 @@ struct ClusterPaths {
         workers(dir + "/workers"),
         secret(dir + "/conf/cluster.secret"),
         rack_table(dir + "/conf/topology.table"),
+        gateway_table(dir + "/conf/gateway.table"),
         // _HOST stands for the DataNode's address.
         domain_socket(dir + "/run/dn__HOST.sock") {}
 
   std::string options, conf, run, logs, name_dir, second_name_dir;
   std::string journals;  // the number comes behind it
-  std::string resourcemanager, workers, secret, rack_table, domain_socket;
+  std::string resourcemanager, workers, secret, rack_table, gateway_table, domain_socket;
 };
 
 }  // namespace tusk::cli

@@ -105,6 +105,7 @@ Keys LayoutKeys(const ClusterOptions& options) {
       // Monitoring looks the port up here. Each DataNode is given its own address.
       {"dfs.datanode.http.address", Address(options, Service::kDataNodeHttp)},
       {"tusk.resourcemanager.state.dir", paths.resourcemanager},
+      {"tusk.resourcemanager.gateway.file", paths.gateway_table},
       // Else Java's clients and masters wait 30 s for a ResourceManager that is back after one.
       {"yarn.resourcemanager.connect.retry-interval.ms", "500"},
       // With these, Java's reducers and masters wait for a NodeManager that restarts.
@@ -148,6 +149,33 @@ Keys LayoutKeys(const ClusterOptions& options) {
        // Else a Java client waits for a frozen NameNode for two minutes.
        {"ipc.client.rpc-timeout.ms", "20000"}});
   return keys;
+}
+
+// Returns where the server is that would listen at `usual` if no -D had moved it.
+std::string MovedAddress(const ClusterOptions& options, const Keys& layout,
+                         const std::string& usual) {
+  for (const auto& [key, value] : options.overrides) {
+    const auto entry = std::ranges::find(layout, key, &Keys::value_type::first);
+    if (entry == layout.end() || entry->second != usual) continue;
+    StatusOr<HostPort> moved = ParseHostPort(value);
+    if (!moved.ok()) continue;
+    if (moved->host == "localhost" || moved->host == "0.0.0.0") moved->host = kMasterAddress;
+    return moved->ToString();
+  }
+  return usual;
+}
+
+std::string GatewayTable(const ClusterOptions& options) {
+  const Keys layout = LayoutKeys(options);
+  std::string table = "# The ResourceManager serves the pages of these below /daemon/NAME/.\n";
+  for (const DaemonSpec& daemon : ClusterDaemons(options, /*with_yarn=*/true)) {
+    for (const DaemonSpec::Port& port : daemon.ports) {
+      if (port.what != "http") continue;
+      const HostPort usual{daemon.address, port.number};
+      table += daemon.name + " " + MovedAddress(options, layout, usual.ToString()) + "\n";
+    }
+  }
+  return table;
 }
 
 Status MakeSecret(const std::string& path) {
@@ -229,6 +257,7 @@ Status WriteConfFolder(const ClusterOptions& options) {
     racks += WorkerAddress(i) + " " + WorkerRack(options, i) + "\n";
   }
   RETURN_IF_ERROR(env->WriteFileAtomically(paths.rack_table, racks));
+  RETURN_IF_ERROR(env->WriteFileAtomically(paths.gateway_table, GatewayTable(options)));
   ASSIGN_OR_RETURN(const std::optional<ClusterOptions> former, LoadOptions(options.dir));
   const std::map<std::string, std::string> written = SiteFiles(former.value_or(options));
   for (const auto& [file, wanted] : SiteFiles(options)) {

@@ -134,6 +134,8 @@ StatusOr<ResourceManagerServerOptions> ResourceManagerServerOptions::FromConfigu
   ASSIGN_OR_RETURN(options.log, LogStorageOptions::FromConfiguration(conf));
   ASSIGN_OR_RETURN(options.rest,
                    RestChangeOptions::FromConfiguration(conf, options.core.web_address));
+  ASSIGN_OR_RETURN(options.gateway,
+                   GatewayOptions::FromConfiguration(conf, options.core.web_address));
   options.links = ClusterLinks::ForYarn(conf);
   ASSIGN_OR_RETURN(options.cluster_secret_file, conf.Get(keys::kClusterSecretFile));
   ASSIGN_OR_RETURN(const std::string rack_table, conf.Get(keys::kTopologyTableFile));
@@ -304,6 +306,7 @@ StatusOr<std::unique_ptr<ResourceManagerServer>> ResourceManagerServer::Start(
   AddRestReports(parts.web.get(), core);
   AddRestChanges(parts.web.get(), core, &parts.groups, options.rest);
   parts.gate.Guard(parts.web.get());
+  AddGateway(parts.web.get(), options.gateway);
   RETURN_IF_ERROR(parts.web->Start());
   if (options.log.quorum) {
     parts.role.Start();

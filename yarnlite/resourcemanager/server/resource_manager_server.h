@@ -20,6 +20,7 @@
 #include "yarnlite/resourcemanager/rpc/queue_file.h"
 #include "yarnlite/resourcemanager/server/active_gate.h"
 #include "yarnlite/resourcemanager/server/log_storage.h"
+#include "yarnlite/resourcemanager/web/gateway.h"
 
 namespace tusk::yarnlite {
 
@@ -34,6 +35,7 @@ struct ResourceManagerServerOptions {
   std::vector<PeerResourceManager> peers;
   LogStorageOptions log;
   RestChangeOptions rest;
+  GatewayOptions gateway;
   ClusterLinks links;
   std::string cluster_secret_file;
   RackTable racks;

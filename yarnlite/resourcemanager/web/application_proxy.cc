@@ -3,11 +3,11 @@
 #include <sys/socket.h>
 
 #include <algorithm>
-#include <map>
 
 #include "common/http/html.h"
 #include "common/http/http_client.h"
 #include "common/net/own_host.h"
+#include "yarnlite/resourcemanager/web/open_requests.h"
 #include "yarnlite/resourcemanager/web/page_text.h"
 #include "yarnlite/resourcemanager/web/tracking_url.h"
 
@@ -16,7 +16,6 @@ namespace {
 
 using namespace std::chrono_literals;  // NOLINT
 
-constexpr int kRequestsPerServer = HttpServer::kRelayThreads / 3;  // A browser opens six.
 constexpr size_t kMaxAnswerBytes = 16 << 20;
 constexpr const char* kRequestHeaders[] = {"Accept", "Accept-Encoding", "Accept-Language",
                                            "User-Agent"};
@@ -135,12 +134,12 @@ class ApplicationProxy {
     if (request.path.find("/..") != std::string::npos) {
       return HttpResponse::Text(400, "the proxy takes no path with /.. in it\n");
     }
-    if (!Enter(url.server.ToString())) {
+    if (!open_requests_.Enter(url.server.ToString())) {
       return Notice(Header(request), 503, report,
                     url.server.ToString() + " has not answered earlier requests yet.", 5);
     }
     StatusOr<HttpResponse> answer = Relay(request, report, url, base, rest);
-    Leave(url.server.ToString());
+    open_requests_.Leave(url.server.ToString());
     return answer.ok() ? *std::move(answer)
                        : NoAnswer(Header(request), report, url, answer.status());
   }
@@ -210,23 +209,9 @@ class ApplicationProxy {
     return source.starts_with("127.") && !IsThisMachine(target) ? "" : source;
   }
 
-  bool Enter(const std::string& server) EXCLUDES(mu_) {
-    MutexLock lock(mu_);
-    if (open_requests_[server] >= kRequestsPerServer) return false;
-    ++open_requests_[server];
-    return true;
-  }
-
-  void Leave(const std::string& server) EXCLUDES(mu_) {
-    MutexLock lock(mu_);
-    if (--open_requests_[server] == 0) open_requests_.erase(server);
-  }
-
   const ResourceManager* const core_;
   const ClusterLinks links_;
-
-  Mutex mu_;
-  std::map<std::string, int> open_requests_ GUARDED_BY(mu_);
+  OpenRequests open_requests_;
 };
 
 }  // namespace

@@ -1,0 +1,234 @@
+#include "yarnlite/resourcemanager/web/gateway.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "common/base/text.h"
+#include "common/config/configuration.h"
+#include "common/config/yarn_keys.h"
+#include "common/http/html.h"
+#include "common/http/http_exchange.h"
+#include "common/io/env.h"
+#include "yarnlite/api/ids.h"
+#include "yarnlite/resourcemanager/web/gateway_links.h"
+#include "yarnlite/resourcemanager/web/open_requests.h"
+
+namespace tusk::yarnlite {
+namespace {
+
+// Marks a relayed request, so that the other ResourceManager's gateway leaves it alone. A page
+// cannot make a browser send Via.
+constexpr const char* kGatewayVia = "1.1 tusk-gateway";
+// Without allow-same-origin, a script cannot read any response of this port.
+constexpr const char* kSandbox = "sandbox allow-scripts allow-forms allow-downloads allow-popups";
+constexpr std::string_view kJobHostSuffix = ".localhost";
+constexpr const char* kRelayedHeaders[] = {"Content-Disposition", "Content-Security-Policy",
+                                           "Location", "Refresh", "Retry-After"};
+
+bool IsRelayed(const HttpRequest& request) {
+  return request.headers.Get("Via") == kGatewayVia;
+}
+
+bool IsFromLoopback(const HttpRequest& request) {
+  return request.peer.host().starts_with("127.");
+}
+
+HostPort VisitedAddress(const HttpRequest& request) {
+  return ParseHostPort(ToLower(request.headers.Get("Host")), 80).value_or(HostPort());
+}
+
+// Returns the application whose own host the visitor has named, or "".
+std::string ApplicationOfHost(const HttpRequest& request) {
+  std::string host = VisitedAddress(request).host;
+  if (!host.ends_with(kJobHostSuffix)) return "";
+  host.resize(host.size() - kJobHostSuffix.size());
+  return ApplicationId::Parse(host).ok() ? host : "";
+}
+
+// Splits "/daemon/NAME/a?b" into "/daemon/NAME" and "/a?b". Other targets have no first part.
+std::pair<std::string, std::string> SplitTarget(const std::string& target) {
+  if (!target.starts_with(kGatewayPrefix)) return {"", target};
+  const size_t end = std::min(target.find_first_of("/?", kGatewayPrefix.size()), target.size());
+  std::string rest = target.substr(end);
+  if (!rest.starts_with('/')) rest.insert(0, "/");
+  return {target.substr(0, end), rest};
+}
+
+// Returns the application whose page is requested, here or at the other ResourceManager, or "".
+std::string ApplicationOfPath(const HttpRequest& request) {
+  const std::string target = SplitTarget(request.target).second;
+  const std::vector<std::string_view> names = Split(target, '/');
+  if (names.size() < 3 || names[1] != "proxy" || !ApplicationId::Parse(names[2]).ok()) return "";
+  return std::string(names[2]);
+}
+
+std::string SameTargetAt(const std::string& host, const HttpRequest& request) {
+  return "http://" + HostPort{host, VisitedAddress(request).port}.ToString() + request.target;
+}
+
+bool IsHtml(const HttpResponse& response) {
+  return response.content_type.starts_with("text/html") &&
+         !response.headers.Has("Content-Encoding");
+}
+
+// In the sandbox a script cannot load its data, as Spark's tables of tasks and executors do.
+void OfferOwnOrigin(const HttpRequest& request, std::string* page) {
+  const std::string application = ApplicationOfPath(request);
+  if (application.empty() || page->find("<script") == std::string::npos) return;
+  const size_t body = page->find('>', page->find("<body"));
+  if (body == std::string::npos) return;
+  const std::string url = SameTargetAt(application + std::string(kJobHostSuffix), request);
+  const Html offer = Markup("<p>This page runs in a sandbox. If parts of it are missing, {}.</p>",
+                            {HtmlLink(url, "open it at its own address")});
+  page->insert(body + 1, offer.markup());
+}
+
+// A page is read whole, for its links. Anything else is streamed, and may have any size.
+Status AttachBody(const std::shared_ptr<HttpExchange>& exchange, const HttpHeaders& headers,
+                  HttpResponse* response) {
+  if (IsHtml(*response)) {
+    ASSIGN_OR_RETURN(response->body, exchange->ReadAll());
+  } else if (ParseInto(headers.Get("Content-Length"), &response->source_bytes)) {
+    response->source = exchange;
+  } else {
+    response->generator = [exchange]() -> StatusOr<std::string> {
+      std::string piece(size_t{64} << 10, '\0');
+      ASSIGN_OR_RETURN(const size_t size, exchange->Read(piece.data(), piece.size()));
+      piece.resize(size);
+      return piece;
+    };
+  }
+  return Status::Ok();
+}
+
+StatusOr<HttpResponse> AskDaemon(const HostPort& daemon, const std::string& target,
+                                 const std::string& visitor) {
+  ASSIGN_OR_RETURN(const std::shared_ptr<HttpExchange> exchange,
+                   HttpExchange::Connect(daemon, {.source_address = visitor}));
+  HttpHeaders headers;
+  headers.Add("Via", kGatewayVia);
+  // Daemons then take the visitor for a browser, and refuse the GETs that change something.
+  headers.Add("User-Agent", "Mozilla/5.0 (compatible; Tusk gateway)");
+  RETURN_IF_ERROR(exchange->Begin("GET", target, /*has_body=*/false, headers));
+  ASSIGN_OR_RETURN(const HttpClientResponse answer, exchange->Finish());
+  HttpResponse response = HttpResponse::Empty(answer.status);
+  response.content_type = answer.headers.Get("Content-Type");
+  for (const char* name : kRelayedHeaders) {
+    if (answer.headers.Has(name)) response.headers.Add(name, std::string(answer.headers.Get(name)));
+  }
+  RETURN_IF_ERROR(AttachBody(exchange, answer.headers, &response));
+  return response;
+}
+
+class Gateway {
+ public:
+  explicit Gateway(GatewayOptions options) : options_(std::move(options)) {}
+
+  // Stands before every route, Relay included.
+  HttpResponse Serve(HttpRequest& request, const HttpHandler& handler) const {
+    if (IsRelayed(request) || !IsFromLoopback(request)) return handler(request);
+    const std::string own_application = ApplicationOfHost(request);
+    if (!own_application.empty() && own_application != ApplicationOfPath(request)) {
+      return HttpResponse::Redirect(SameTargetAt("localhost", request), 302);
+    }
+    request.headers.Remove("Accept-Encoding");  // A compressed page could not be rewritten.
+    HttpResponse response = handler(request);
+    RewriteLinks(request, &response);
+    if (own_application.empty()) {
+      response.headers.Add("Content-Security-Policy", kSandbox);
+      if (IsHtml(response) && IsFromBrowser(request)) OfferOwnOrigin(request, &response.body);
+    }
+    return response;
+  }
+
+  HttpResponse Relay(HttpRequest& request) {
+    if (IsRelayed(request) || !IsFromLoopback(request)) {
+      return HttpResponse::Text(403,
+                                "Other daemons are served only to this machine: forward the port, "
+                                "for example with ssh -L\n");
+    }
+    const HttpHandler forward = [this](HttpRequest& allowed) { return Forward(allowed); };
+    // A job's page has no guard at the active ResourceManager either.
+    if (!ApplicationOfPath(request).empty()) return forward(request);
+    return options_.guard.Around(forward)(request);
+  }
+
+ private:
+  StatusOr<std::vector<DaemonAddress>> ReadTable() const {
+    ASSIGN_OR_RETURN(const std::string text, Env::Posix()->ReadFile(options_.table_file));
+    return ParseDaemonTable(text);
+  }
+
+  HttpResponse Forward(const HttpRequest& request) {
+    const auto daemons = ReadTable();
+    if (!daemons.ok()) {
+      return HttpResponse::Text(500, "The list of daemons is unusable (" +
+                                         daemons.status().message() +
+                                         "): run `tusk cluster start` again\n");
+    }
+    const auto [base, target] = SplitTarget(request.target);
+    const std::string name = base.empty() ? "" : base.substr(kGatewayPrefix.size());
+    const auto daemon = std::ranges::find(*daemons, name, &DaemonAddress::name);
+    if (daemon == daemons->end()) {
+      return HttpResponse::Text(
+          404, "This cluster has no daemon '" + name + "': `tusk cluster status` lists them\n");
+    }
+    if (!open_requests_.Enter(name)) {
+      return HttpResponse::Text(503, name + " has not answered earlier requests yet: try again\n");
+    }
+    StatusOr<HttpResponse> response = AskDaemon(daemon->web, target, request.peer.host());
+    open_requests_.Leave(name);
+    if (response.ok()) return *std::move(response);
+    return HttpResponse::Text(502, name + " does not answer (" + response.status().message() +
+                                       "): `tusk cluster status` shows whether it runs\n");
+  }
+
+  void RewriteLinks(const HttpRequest& request, HttpResponse* response) const {
+    const HostPort visited = VisitedAddress(request);
+    const std::string base = SplitTarget(request.target).first;
+    // Tools on this machine read the active ResourceManager's address from a standby's redirect.
+    const bool is_local_tool =
+        base.empty() && !IsFromBrowser(request) && visited.port == request.local.port();
+    const bool reads = request.method == "GET" || request.method == "HEAD";
+    const bool redirects = response->headers.Has("Location") && reads && !is_local_tool;
+    if (!redirects && !IsHtml(*response)) return;
+    // Without the table, the links still work on this machine.
+    const GatewayLinks links{.daemons = ReadTable().value_or(std::vector<DaemonAddress>()),
+                             .gateway = {request.local.host(), request.local.port()},
+                             .visited_host = visited.host,
+                             .base = base};
+    if (IsHtml(*response)) response->body = links.RewritePage(response->body);
+    if (redirects) {
+      std::string location = links.RewriteUrl(response->headers.Get("Location"));
+      response->headers.Remove("Location");
+      response->headers.Add("Location", std::move(location));
+    }
+  }
+
+  const GatewayOptions options_;
+  OpenRequests open_requests_;
+};
+
+}  // namespace
+
+StatusOr<GatewayOptions> GatewayOptions::FromConfiguration(const Configuration& conf,
+                                                           const std::string& web_address) {
+  GatewayOptions options;
+  ASSIGN_OR_RETURN(options.table_file, conf.Get(keys::kGatewayFile));
+  if (options.table_file.empty()) return options;
+  ASSIGN_OR_RETURN(options.guard, BrowserGuard::FromConfiguration(conf, {web_address}));
+  return options;
+}
+
+void AddGateway(HttpServer* server, const GatewayOptions& options) {
+  if (options.table_file.empty()) return;
+  const auto gateway = std::make_shared<Gateway>(options);
+  server->RouteRelay("GET", std::string(kGatewayPrefix) + "{name}/{rest*}",
+                     [gateway](HttpRequest& request) { return gateway->Relay(request); });
+  server->WrapHandlers([gateway](HttpRequest& request, const HttpHandler& handler) {
+    return gateway->Serve(request, handler);
+  });
+}
+
+}  // namespace tusk::yarnlite

@@ -1,0 +1,37 @@
+// The gateway's list of daemons, and how it rewrites links to them. All of this works on text and
+// opens no connection.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/base/status.h"
+#include "common/net/host_port.h"
+
+namespace tusk::yarnlite {
+
+inline constexpr std::string_view kGatewayPrefix = "/daemon/";
+
+struct DaemonAddress {
+  std::string name;  // As `tusk cluster status` shows it.
+  HostPort web;
+};
+
+// Reads lines of "NAME HOST:PORT". Those that begin with # are comments.
+StatusOr<std::vector<DaemonAddress>> ParseDaemonTable(std::string_view text);
+
+// Rewrites the links of one response.
+struct GatewayLinks {
+  std::vector<DaemonAddress> daemons;
+  HostPort gateway;          // Links to this address need no prefix.
+  std::string visited_host;  // Pages put the host of the browser's address bar for 127.0.0.1.
+  std::string base;          // "/daemon/NAME" of the response's daemon; "" for the gateway's own.
+
+  // Returns the path at the gateway for a URL that leads to a daemon, and any other URL unchanged.
+  std::string RewriteUrl(std::string_view url) const;
+  // Rewrites the targets of links and forms. Text is safe from this, since its quotes are escaped.
+  std::string RewritePage(std::string_view html) const;
+};
+
+}  // namespace tusk::yarnlite

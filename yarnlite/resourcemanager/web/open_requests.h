@@ -1,0 +1,37 @@
+// Limits the requests that wait for any one server, so that a frozen one cannot take all of the
+// HTTP server's relay threads.
+//
+// Threads: thread-safe.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "common/concurrent/mutex.h"
+#include "common/http/http_server.h"
+
+namespace tusk::yarnlite {
+
+class OpenRequests {
+ public:
+  // Returns false if the server has too many. Otherwise the caller must call Leave.
+  bool Enter(const std::string& server) EXCLUDES(mu_) {
+    MutexLock lock(mu_);
+    if (counts_[server] >= kRequestsPerServer) return false;
+    ++counts_[server];
+    return true;
+  }
+
+  void Leave(const std::string& server) EXCLUDES(mu_) {
+    MutexLock lock(mu_);
+    if (--counts_[server] == 0) counts_.erase(server);
+  }
+
+ private:
+  static constexpr int kRequestsPerServer = HttpServer::kRelayThreads / 3;  // A browser opens six.
+
+  Mutex mu_;
+  std::map<std::string, int> counts_ GUARDED_BY(mu_);
+};
+
+}  // namespace tusk::yarnlite
