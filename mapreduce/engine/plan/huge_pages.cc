@@ -1,6 +1,7 @@
 #include "mapreduce/engine/plan/huge_pages.h"
 
 #include <sys/mman.h>
+#include <unistd.h>
 
 #include <cstdint>
 
@@ -29,7 +30,9 @@ void FreeInHugePages(void* at, size_t) noexcept {
 
 namespace {
 
-constexpr size_t kPageBytes = 4096;
+size_t PageBytes() {
+  return static_cast<size_t>(::sysconf(_SC_PAGESIZE));
+}
 
 size_t RoundedUp(size_t bytes, size_t to) {
   return (bytes + to - 1) / to * to;
@@ -39,7 +42,7 @@ size_t RoundedUp(size_t bytes, size_t to) {
 
 // Maps one huge page more than is needed and gives back what lies before and behind.
 void* AllocateInHugePages(size_t bytes) {
-  const size_t size = RoundedUp(bytes, kPageBytes);
+  const size_t size = RoundedUp(bytes, PageBytes());
   const size_t mapped = size + kHugePageBytes;
   void* const map =
       ::mmap(nullptr, mapped, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
@@ -55,7 +58,7 @@ void* AllocateInHugePages(size_t bytes) {
 }
 
 void FreeInHugePages(void* at, size_t bytes) noexcept {
-  ::munmap(at, RoundedUp(bytes, kPageBytes));
+  ::munmap(at, RoundedUp(bytes, PageBytes()));
 }
 
 #endif

@@ -20,6 +20,8 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any, BinaryIO, NamedTuple
 
+from tusk._tables import libc
+
 # The DFS client's keys as JSON. The session sets this variable for itself and for Sail's processes.
 SETTINGS_VARIABLE = "TUSK_TABLES_DFS"
 WRITE_BUFFER_BYTES = 1 << 20
@@ -80,7 +82,7 @@ class _Local:
     def rename(self, source: str, target: str, replace: bool) -> None:
         at_working_folder, no_replace = -100, 1
         paths = at_working_folder, os.fsencode(source), at_working_folder, os.fsencode(target)
-        if not replace and _libc().renameat2(*paths, no_replace) == 0:
+        if not replace and libc.library().renameat2(*paths, no_replace) == 0:
             return
         # Some file systems, such as NFS, lack that flag. There a folder that is not empty is still never replaced.
         if not replace and (ctypes.get_errno() == errno.EEXIST or os.path.lexists(target)):
@@ -99,11 +101,6 @@ class _Local:
 def _unless_gone(*failure: Any) -> None:
     if not isinstance(sys.exc_info()[1], FileNotFoundError):
         raise
-
-
-@functools.cache
-def _libc() -> Any:
-    return ctypes.CDLL(None, use_errno=True)
 
 
 class _SyncedFile(io.FileIO):

@@ -148,6 +148,23 @@ def _as_numbers(kind: pa.DataType) -> pa.DataType:
     return pa.int64() if pa.types.is_timestamp(kind) else pa.int32() if kind == pa.date32() else kind
 
 
+def _dict_maker(kind: pa.DataType) -> Callable[[Any], Any] | None:
+    """Returns what turns the maps in a value into dicts, or None if the type has no map.
+
+    pyarrow gives a map as a list of pairs, and has an option for dicts only from version 20 on.
+    """
+    if pa.types.is_map(kind):
+        convert = _dict_maker(kind.item_type) or (lambda item: item)
+        return lambda pairs: None if pairs is None else {key: convert(item) for key, item in pairs}
+    if pa.types.is_list(kind) and (of_item := _dict_maker(kind.value_type)):
+        return lambda items: items and [of_item(item) for item in items]
+    if pa.types.is_struct(kind):
+        makers = {field.name: maker for field in kind if (maker := _dict_maker(field.type))}
+        if makers:
+            return lambda row: row and row | {name: maker(row[name]) for name, maker in makers.items()}
+    return None
+
+
 class _Header:
     def __init__(self, file: BinaryIO, uri: str) -> None:
         if file.read(4) != _MAGIC:
@@ -246,8 +263,11 @@ class _Writer:
     def write(self, batch: pa.RecordBatch) -> None:
         rows = columns.normalized(batch, self._schema).to_struct_array()
         rows = columns.conformed(rows, _as_numbers(rows.type))
+        with_dicts = _dict_maker(rows.type)
         for start in range(0, len(rows), _BLOCK_ROWS):
-            part = rows.slice(start, _BLOCK_ROWS).to_pylist(maps_as_pydicts="lossy")
+            part = rows.slice(start, _BLOCK_ROWS).to_pylist()
+            if with_dicts:
+                part = [with_dicts(row) for row in part]
             count = _encoded("long", len(part))
             data = _encoded(self._records, part)[len(count) : -1]
             self._stream.write(count + _encoded("bytes", self._pack(data)) + self._marker)

@@ -13,6 +13,7 @@ import numpy as np
 import pyarrow as pa
 from pyspark.sql import types as T
 
+from tusk._tables import libc
 from tusk._tables.plan.data_types import INT, LONG, arrow_type
 from tusk._tables.plan.expressions import Expr, call, literal, sail_cast
 from tusk._tables.plan.messages import name_of, write_map, write_table
@@ -160,7 +161,7 @@ class Memory(Source):
         self._table = pa.Table.from_arrays([*arrays, *places], [f"c{at}" for at in range(len(arrays) + 3)])
         self._bytes, self._path, self._session, self._uploaded = self._table.nbytes, "", None, None
         if self._bytes > INLINE_BYTES:
-            descriptor = os.memfd_create("tusk-table")
+            descriptor = libc.memory_file("tusk-table")
             weakref.finalize(self, os.close, descriptor)
             self._path = f"/proc/{os.getpid()}/fd/{descriptor}"
             with pa.ipc.new_file(self._path, self._table.schema) as writer:

@@ -22,7 +22,7 @@ import time
 from collections.abc import Iterable, Mapping
 
 from tusk._installation import PACKAGE, SHIM
-from tusk._tables import requirements
+from tusk._tables import libc, requirements
 from tusk._tables.sail.function_failures import keep_tracebacks
 from tusk._wire import Channel, encode
 from tusk.files import SparkFiles
@@ -138,7 +138,7 @@ def _obey(orders: int) -> None:
         if uris:
             # A new program in this process ends Sail's threads, which might else write there again. The URIs
             # travel in a file, as they may be too many for a command line.
-            listing = os.memfd_create("uris", 0)
+            listing = libc.memory_file("uris", inheritable=True)
             os.write(listing, json.dumps(sorted(uris)).encode())
             os.execv(sys.executable, command("remove", listing, sys.path))
     finally:

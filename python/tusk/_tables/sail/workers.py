@@ -21,7 +21,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from tusk._installation import home
-from tusk._tables import requirements
+from tusk._tables import libc, requirements
 from tusk._tables.sail import main, pacing, settings
 from tusk._tables.sail.pods import PodApi
 from tusk._worker.task import Task, return_records
@@ -236,7 +236,7 @@ class _Start:
             pacing.LIMIT_VARIABLE: str(task.memory_bytes // 2),
             main.FILES_ROOT_VARIABLE: SparkFiles.getRootDirectory(),
         }
-        guard = os.memfd_create(main.GUARD, 0)
+        guard = libc.memory_file(main.GUARD, inheritable=True)
         os.write(guard, self.guard)
         assert task._channel is not None
         channel = os.dup(task._channel.socket.fileno())
