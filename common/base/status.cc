@@ -91,15 +91,18 @@ std::string_view CodeName(Code code) {
 
 Status::Status(Code code, std::string message, Reason reason) {
   if (code == Code::kOk) return;
-  rep_ = std::make_unique<Rep>(Rep{code, reason, std::move(message)});
+  rep_ = new Rep{code, reason, std::move(message)};
 }
 
 Status::Status(const Status& other)
-    : rep_(other.rep_ == nullptr ? nullptr : std::make_unique<Rep>(*other.rep_)) {}
+    : rep_(other.rep_ == nullptr ? nullptr : new Rep(*other.rep_)) {}
 
 Status& Status::operator=(const Status& other) {
-  if (this != &other) rep_ = other.rep_ == nullptr ? nullptr : std::make_unique<Rep>(*other.rep_);
-  return *this;
+  return *this = Status(other);
+}
+
+void Status::Delete(Rep* rep) noexcept {
+  delete rep;
 }
 
 const std::string& Status::message() const {

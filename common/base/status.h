@@ -10,6 +10,7 @@
 #include <ostream>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 
 #include "common/base/check.h"
@@ -110,8 +111,15 @@ class [[nodiscard]] TUSK_EXPORT Status {
 
   Status(const Status& other);
   Status& operator=(const Status& other);
-  Status(Status&&) noexcept = default;
-  Status& operator=(Status&&) noexcept = default;
+  Status(Status&& other) noexcept : rep_(other.rep_) { other.rep_ = nullptr; }
+  Status& operator=(Status&& other) noexcept {
+    Status taken(std::move(other));
+    std::swap(rep_, taken.rep_);
+    return *this;
+  }
+  ~Status() {
+    if (rep_ != nullptr) Delete(rep_);
+  }
 
   bool ok() const { return rep_ == nullptr; }
   Code code() const { return rep_ == nullptr ? Code::kOk : rep_->code; }
@@ -130,7 +138,11 @@ class [[nodiscard]] TUSK_EXPORT Status {
     Reason reason;
     std::string message;
   };
-  std::unique_ptr<Rep> rep_;
+  // Not inline, and no unique_ptr: a Status is destroyed in thousands of places, and the compiler
+  // would expand the deletion in each.
+  static void Delete(Rep* rep) noexcept;
+
+  Rep* rep_ = nullptr;
 };
 
 TUSK_EXPORT std::ostream& operator<<(std::ostream& out, const Status& status);
@@ -176,25 +188,46 @@ class [[nodiscard]] StatusOr {
   StatusOr(Status status) : status_(std::move(status)) {  // NOLINT: implicit, as absl's
     if (status_.ok()) internal::DieOfOkStatus();
   }
-  StatusOr(T value) : value_(std::move(value)) {}  // NOLINT: implicit, as absl's
+  StatusOr(T value) : value_(std::move(value)), has_value_(true) {}  // NOLINT: implicit too
 
-  bool ok() const { return value_.has_value(); }
+  StatusOr(const StatusOr& other)
+    requires std::is_copy_constructible_v<T>
+      : status_(other.status_), has_value_(other.has_value_) {
+    if (has_value_) ::new (Storage()) T(other.value_);
+  }
+  StatusOr(StatusOr&& other) noexcept(std::is_nothrow_move_constructible_v<T>)
+      : status_(std::move(other.status_)), has_value_(other.has_value_) {
+    if (has_value_) ::new (Storage()) T(std::move(other.value_));
+  }
+  StatusOr& operator=(StatusOr other) noexcept(std::is_nothrow_move_constructible_v<T>) {
+    if (has_value_) value_.~T();
+    has_value_ = false;  // In case the move throws.
+    if (other.has_value_) ::new (Storage()) T(std::move(other.value_));
+    has_value_ = other.has_value_;
+    status_ = std::move(other.status_);
+    return *this;
+  }
+  ~StatusOr() {
+    if (has_value_) value_.~T();
+  }
+
+  bool ok() const { return has_value_; }
   const Status& status() const& { return status_; }
   Status status() && { return std::move(status_); }
 
   const T& value() const& {
     if (!ok()) internal::DieWithoutValue(status_);
-    return *value_;
+    return value_;
   }
   T& value() & {
     if (!ok()) internal::DieWithoutValue(status_);
-    return *value_;
+    return value_;
   }
   T value() && {
     if (!ok()) internal::DieWithoutValue(status_);
-    return std::move(*value_);
+    return std::move(value_);
   }
-  T value_or(T fallback) const& { return ok() ? *value_ : std::move(fallback); }
+  T value_or(T fallback) const& { return ok() ? value_ : std::move(fallback); }
 
   const T& operator*() const& { return value(); }
   T& operator*() & { return value(); }
@@ -203,8 +236,15 @@ class [[nodiscard]] StatusOr {
   T* operator->() { return &value(); }
 
  private:
+  void* Storage() { return std::addressof(value_); }
+
+  // A std::optional would instantiate some twenty templates for each T in each unit. Programs of
+  // version 0.1 were compiled with one, so these members must keep its layout.
   Status status_;
-  std::optional<T> value_;
+  union {
+    std::remove_const_t<T> value_;
+  };
+  bool has_value_ = false;
 };
 
 #define RETURN_IF_ERROR(expression)                                                       \

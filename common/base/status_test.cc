@@ -46,6 +46,25 @@ TEST(StatusTest, ErrnoBecomesACodeThatSaysWhatToDo) {
   EXPECT_EQ(ErrnoError("open /x", ENOENT).message(), "open /x: No such file or directory");
 }
 
+TEST(StatusOrTest, CopiesAndAssignmentsDestroyEachValueOnce) {
+  const auto counted = std::make_shared<int>(7);
+  StatusOr<std::shared_ptr<int>> first = counted;
+  {
+    StatusOr<std::shared_ptr<int>> second = first;
+    EXPECT_EQ(counted.use_count(), 3);
+    first = NotFoundError("gone");
+    EXPECT_EQ(first.status().message(), "gone");
+    EXPECT_EQ(counted.use_count(), 2);
+    first = std::move(second);
+  }
+  EXPECT_TRUE(first.status().ok());
+  EXPECT_EQ(**first, 7);
+  EXPECT_EQ(counted.use_count(), 2);
+  static_assert(!std::is_copy_constructible_v<StatusOr<std::unique_ptr<int>>>);
+  static_assert(sizeof(StatusOr<std::string>) ==
+                sizeof(void*) + sizeof(std::optional<std::string>));
+}
+
 TEST(StatusOrTest, ValueOfAnErrorStopsTheProcess) {
   const StatusOr<int> bad = Half(3);
   EXPECT_DEATH((void)bad.value(), "odd");

@@ -52,8 +52,9 @@ void RpcProtocol::WrapHandlers(const std::function<Handler(const Method&)>& wrap
   for (auto& [name, method] : methods_) method.handler = wrap(method);
 }
 
-void RpcProtocol::AddMethod(Method method) {
-  const std::string name = method.name;
+void RpcProtocol::AddMethod(std::string_view name, NewMessage new_request, NewMessage new_response,
+                            RpcRun run, Handler handler) {
+  Method method{std::string(name), new_request, new_response, run, std::move(handler)};
   CHECK(methods_.emplace(name, std::move(method)).second) << name << " registered twice";
 }
 

@@ -184,25 +184,23 @@ class RpcProtocol {
   uint64_t version() const { return version_; }
   const std::map<std::string, Method, std::less<>>& methods() const { return methods_; }
 
-  // Answers when it returns.
-  template <class Request, class Response>
-  void Register(std::string method, std::function<Status(RpcCall&, const Request&, Response*)> run,
-                RpcRun where = RpcRun::kInline) {
-    AddMethod({std::move(method), &New<Request>, &New<Response>, where,
-               [run = std::move(run)](const std::shared_ptr<RpcCall>& call) {
-                 call->Finish(run(*call, static_cast<const Request&>(call->request()),
-                                  static_cast<Response*>(call->response())));
-               }});
+  // `run` is Status(RpcCall&, const Request&, Response*), and answers when it returns.
+  template <class Request, class Response, class Function>
+  void Register(std::string_view method, Function run, RpcRun where = RpcRun::kInline) {
+    AddMethod(method, &New<Request>, &New<Response>, where,
+              [run = std::move(run)](const std::shared_ptr<RpcCall>& call) {
+                call->Finish(run(*call, static_cast<const Request&>(call->request()),
+                                 static_cast<Response*>(call->response())));
+              });
   }
 
-  // Answers when it calls Finish.
-  template <class Request, class Response>
-  void RegisterAsync(std::string method, std::function<void(AsyncCall<Request, Response>)> run,
-                     RpcRun where = RpcRun::kInline) {
-    AddMethod({std::move(method), &New<Request>, &New<Response>, where,
-               [run = std::move(run)](const std::shared_ptr<RpcCall>& call) {
-                 run(AsyncCall<Request, Response>(call));
-               }});
+  // `run` takes an AsyncCall<Request, Response>, and answers when it calls Finish.
+  template <class Request, class Response, class Function>
+  void RegisterAsync(std::string_view method, Function run, RpcRun where = RpcRun::kInline) {
+    AddMethod(method, &New<Request>, &New<Response>, where,
+              [run = std::move(run)](const std::shared_ptr<RpcCall>& call) {
+                run(AsyncCall<Request, Response>(call));
+              });
   }
 
   // Puts something before each handler there is by now: it runs the call at once or later, or
@@ -210,11 +208,11 @@ class RpcProtocol {
   void WrapHandlers(const std::function<Handler(const Method&)>& wrap);
 
   template <class Service, class Request, class Response>
-  void On(std::string method, Service* service,
+  void On(std::string_view method, Service* service,
           Status (Service::*handler)(RpcCall&, const Request&, Response*),
           RpcRun where = RpcRun::kInline) {
     Register<Request, Response>(
-        std::move(method),
+        method,
         [service, handler](RpcCall& call, const Request& in, Response* out) {
           return (service->*handler)(call, in, out);
         },
@@ -222,11 +220,11 @@ class RpcProtocol {
   }
 
   template <class Service, class Request, class Response>
-  void OnAsync(std::string method, Service* service,
+  void OnAsync(std::string_view method, Service* service,
                void (Service::*handler)(AsyncCall<Request, Response>),
                RpcRun where = RpcRun::kInline) {
     RegisterAsync<Request, Response>(
-        std::move(method),
+        method,
         [service, handler](AsyncCall<Request, Response> call) {
           (service->*handler)(std::move(call));
         },
@@ -238,7 +236,8 @@ class RpcProtocol {
   static google::protobuf::MessageLite* New() {
     return new Message;
   }
-  void AddMethod(Method method);
+  void AddMethod(std::string_view name, NewMessage new_request, NewMessage new_response, RpcRun run,
+                 Handler handler);
 
   std::string name_;
   uint64_t version_;

@@ -60,10 +60,11 @@ class CallTable {
       : protocol_(std::move(protocol)), acl_key_(std::move(acl_key)) {}
 
   // `run` answers when it returns.
-  template <class Request, class Response>
-  void Add(const Operation& operation,
-           std::function<Status(const Caller&, const Request&, Response*)> run) {
-    entries_[operation.method] = {operation, &PathsOf<Request>};
+  // `run` is Status(const Caller&, const Request&, Response*). A std::function here would cost
+  // dozens of instantiations for each method.
+  template <class Request, class Response, class Function>
+  void Add(const Operation& operation, Function run) {
+    AddEntry({operation, &PathsOf<Request>});
     protocol_.Register<Request, Response>(
         operation.method,
         [kind = operation.kind, run = std::move(run)](RpcCall& call, const Request& in,
@@ -73,11 +74,10 @@ class CallTable {
         operation.run);
   }
 
-  // `run` answers when it finishes the call.
-  template <class Request, class Response>
-  void AddAsync(const Operation& operation,
-                std::function<void(const Caller&, AsyncCall<Request, Response>)> run) {
-    entries_[operation.method] = {operation, &PathsOf<Request>};
+  // `run` takes the Caller and an AsyncCall, and answers when it finishes that call.
+  template <class Request, class Response, class Function>
+  void AddAsync(const Operation& operation, Function run) {
+    AddEntry({operation, &PathsOf<Request>});
     protocol_.RegisterAsync<Request, Response>(
         operation.method,
         [kind = operation.kind, run = std::move(run)](AsyncCall<Request, Response> call) {
@@ -93,6 +93,8 @@ class CallTable {
   const Entry& At(const std::string& method) const { return entries_.at(method); }
 
  private:
+  [[gnu::noinline]] void AddEntry(const Entry& entry) { entries_[entry.operation.method] = entry; }
+
   // Hadoop's requests call their paths by these names.
   template <class Request>
   static CallPaths PathsOf(const google::protobuf::MessageLite& request) {
