@@ -94,7 +94,10 @@ StatusOr<Content> Folder(const Visit& visit, ClientProtocol& namenode, const Fil
          entry.owner + ":" + entry.group, HtmlUnbroken(DateText(entry.modification_time_ms))});
   }
   Html body = GoToForm(visit);
-  Html more = HtmlLink(visit.Url(visit.path, "/files/largest"), "Largest folders and small files");
+  Html more;
+  if (!visit.path.ends_with("/.snapshot")) {  // A list of snapshots has no size.
+    more = HtmlLink(visit.Url(visit.path, "/files/largest"), "Largest folders and small files");
+  }
   if ((folder.flags & kSnapshotEnabled) != 0) {
     more += ", " + HtmlLink(visit.Url(JoinPath(visit.path, ".snapshot")), "Snapshots");
   }

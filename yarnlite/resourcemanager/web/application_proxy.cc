@@ -66,7 +66,8 @@ HttpResponse NoAnswer(const PageHeader& header, const ApplicationReport& report,
   if (why.code() == Code::kPermissionDenied) return HttpResponse::Redirect(url.ToString(), 302);
   return Notice(header, 502, report,
                 Markup("This job has ended, and no history server answers at {}. Start one there "
-                       "with <code>mapred historyserver</code>, and the job's page appears here.",
+                       "with <code>mapred historyserver</code>, or <code>tusk cluster start</code> "
+                       "on one machine, and the job's page appears here.",
                        {url.server.ToString()}),
                 5);
 }

@@ -143,7 +143,8 @@ class Gateway {
   }
 
   HttpResponse Relay(HttpRequest& request) {
-    if (IsRelayed(request) || !IsFromLoopback(request)) {
+    if (IsRelayed(request)) return HttpResponse::Text(403, "Name only one /daemon/ in a path\n");
+    if (!IsFromLoopback(request)) {
       return HttpResponse::Text(403,
                                 "Other daemons are served only to this machine: forward the port, "
                                 "for example with ssh -L\n");
