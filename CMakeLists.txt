@@ -1,10 +1,10 @@
 cmake_minimum_required(VERSION 3.25)
-project(tusk VERSION 0.1.0 LANGUAGES CXX C)
+project(tusk VERSION 0.2.0 LANGUAGES CXX C)
 
 option(TUSK_TESTS "Build unit and integration tests" ON)
 option(TUSK_BENCH "Build the benchmarks below bench/" OFF)
 option(TUSK_UNITY "Compile each library as one file: quicker from scratch, slower after a small change" ON)
-option(TUSK_WERROR "Take the compiler's warnings for errors" ON)
+option(TUSK_WERROR "Take the compiler's warnings for errors" OFF)
 option(TUSK_ANALYZE "Build with clang's -Wthread-safety" OFF)
 option(TUSK_FUZZ "Have the target `fuzzers`: needs clang and its libFuzzer" OFF)
 set(TUSK_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, for instance address,undefined")

@@ -57,7 +57,7 @@ TEST(CommandTableTest, FindsByWholeName) {
 }
 
 TEST(ProgramDirTest, IsTheFolderOfThisTest) {
-  EXPECT_EQ(::access((ProgramDir() + "/cli_command_test").c_str(), X_OK), 0);
+  EXPECT_EQ(::access((ProgramDir() + "/" + program_invocation_short_name).c_str(), X_OK), 0);
 }
 
 }  // namespace

@@ -6,11 +6,23 @@ set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 set(CMAKE_CXX_VISIBILITY_PRESET hidden)
 set(CMAKE_VISIBILITY_INLINES_HIDDEN ON)
 
-# Assertions stay on in every preset: a broken invariant must stop the process, not corrupt data.
-set(CMAKE_CXX_FLAGS_RELEASE "-O2")
+# A compiler from conda-forge goes with the libraries beside it (environment.yml), not with the system's.
+get_filename_component(compiler_prefix "${CMAKE_CXX_COMPILER}/../.." ABSOLUTE)
+if(EXISTS "${compiler_prefix}/conda-meta")
+  set(TUSK_CONDA_PREFIX "${compiler_prefix}" CACHE INTERNAL "The conda environment that Tusk is built with")
+  list(PREPEND CMAKE_PREFIX_PATH "${TUSK_CONDA_PREFIX}")
+endif()
+
+# CHECK stays on in every preset: a broken invariant must stop the process, not corrupt data.
+# NDEBUG drops only the debugging checks in the headers of protobuf and Boost.
+set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG")
 set(CMAKE_CXX_FLAGS_DEBUG "-O1 -g1")
 
-add_compile_options(-Wall -Wextra $<$<BOOL:${TUSK_WERROR}>:-Werror> -Wno-missing-field-initializers -fno-omit-frame-pointer)
+# A user can do nothing about the warnings of a newer compiler, and looking for them takes time.
+if(TUSK_WERROR)
+  add_compile_options(-Wall -Wextra -Werror -Wno-missing-field-initializers)
+endif()
+add_compile_options(-fno-omit-frame-pointer)
 add_link_options(-Wl,--as-needed)
 # Messages name a source by its place in the tree, wherever the tree was.
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
@@ -73,7 +85,7 @@ if(TUSK_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_SLOPPINESS=pch_defines,time_macros ${TUSK_CCACHE})
 endif()
 find_program(TUSK_MOLD mold)
-if(TUSK_MOLD)
+if(TUSK_MOLD AND NOT TUSK_CONDA_PREFIX)
   add_link_options(-fuse-ld=mold)
 endif()
 

@@ -1,9 +1,15 @@
-# Every package Tusk uses, once. `scripts/install_deps.sh` installs them on Debian 12.
+# Every package Tusk uses, once. `scripts/install_deps.sh` installs them.
 find_package(Threads REQUIRED)
-find_package(Protobuf REQUIRED)  # before gRPC
+# Protobuf comes before gRPC. From version 22 on it needs Abseil, which only its own CMake file knows.
+find_package(Protobuf CONFIG QUIET)
+if(NOT Protobuf_FOUND)
+  find_package(Protobuf REQUIRED)
+endif()
+# Precompiled headers include protobuf's, so all targets need its definitions, whether they link it or not.
+add_compile_definitions($<TARGET_PROPERTY:protobuf::libprotobuf-lite,INTERFACE_COMPILE_DEFINITIONS>)
 find_package(gRPC CONFIG REQUIRED)
 find_package(OpenSSL REQUIRED)
-find_package(Boost 1.74 REQUIRED COMPONENTS filesystem)
+find_package(Boost 1.74 CONFIG REQUIRED COMPONENTS filesystem)
 find_package(spdlog CONFIG REQUIRED)
 find_package(pugixml CONFIG REQUIRED)
 find_package(leveldb CONFIG REQUIRED)
@@ -31,11 +37,15 @@ tusk_import_library(xxhash xxhash.h xxhash)
 
 # Each shared library slows the start of a command, so programs take Boost.Filesystem's archive. Its
 # code is not position-independent: shared libraries cannot.
-find_library(boost_filesystem_ARCHIVE libboost_filesystem.a REQUIRED)
 add_library(tusk_boost_filesystem INTERFACE)
-target_link_libraries(
-  tusk_boost_filesystem
-  INTERFACE "$<IF:$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>,${boost_filesystem_ARCHIVE},Boost::filesystem>")
+if(TUSK_CONDA_PREFIX)  # conda-forge has only shared libraries.
+  target_link_libraries(tusk_boost_filesystem INTERFACE Boost::filesystem)
+else()
+  find_library(boost_filesystem_ARCHIVE libboost_filesystem.a REQUIRED)
+  target_link_libraries(
+    tusk_boost_filesystem
+    INTERFACE "$<IF:$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>,${boost_filesystem_ARCHIVE},Boost::filesystem>")
+endif()
 
 add_library(tusk_spdlog INTERFACE)
 target_compile_definitions(tusk_spdlog INTERFACE SPDLOG_COMPILED_LIB SPDLOG_FMT_EXTERNAL)

@@ -1,6 +1,6 @@
 # Headers of the standard library and of others, parsed once instead of in every file.
 #
-# tusk_precompiled(TARGET SET): SET names one of the lists below; empty: `standard`; `none`: no list.
+# tusk_precompiled(TARGET SET): SET names one of the lists below; `none`: no list.
 # Our own headers do not stand there: a change of one would compile everything again.
 # Only with g++: clang's builds are for sanitizers and analysis, whose options differ by target.
 if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
@@ -25,26 +25,27 @@ set(standard_headers
 
 # Options and definitions must be those of the targets, or the compiler refuses the result.
 function(tusk_precompiled_set set)
-  file(WRITE ${PROJECT_BINARY_DIR}/precompiled/${set}.cc "// Its precompiled header is what counts.\n")
+  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/precompiled/${set}.cc CONTENT "// Its precompiled header is what counts.\n")
   add_library(precompiled_${set} OBJECT ${PROJECT_BINARY_DIR}/precompiled/${set}.cc)
   target_link_libraries(precompiled_${set} PRIVATE tusk_spdlog)
   target_compile_options(precompiled_${set} PRIVATE ${precompiled_options})
   target_precompile_headers(precompiled_${set} PRIVATE ${standard_headers} ${ARGN})
 endfunction()
 tusk_precompiled_set(standard)
-tusk_precompiled_set(network <boost/asio/io_context.hpp> <boost/asio/ip/tcp.hpp> <boost/asio/post.hpp>
-                     <boost/asio/steady_timer.hpp>)
+# g++ takes its settings for inlining from the precompiled header, so -Og needs one of its own.
+if(TUSK_UNITY)
+  tusk_precompiled_set(cold)
+  target_compile_options(precompiled_cold PRIVATE $<$<CONFIG:Release>:-Og>)
+endif()
 if(TUSK_TESTS)
   tusk_precompiled_set(tests <gmock/gmock.h> <gtest/gtest.h>)
-  target_compile_options(precompiled_tests PRIVATE $<$<CONFIG:Release>:-O1>)
+  target_compile_options(precompiled_tests PRIVATE $<$<CONFIG:Release>:-Og>)
   target_link_libraries(precompiled_tests PRIVATE GTest::gmock_main)
 endif()
 
 function(tusk_precompiled target set)
   if(set STREQUAL none)
     return()
-  elseif(set STREQUAL "")
-    set(set standard)
   endif()
   # The same definitions everywhere: a target that does not log would else differ.
   target_link_libraries(${target} PRIVATE tusk_spdlog)

@@ -11,8 +11,7 @@ target_link_options(libhdfs PRIVATE LINKER:--version-script=${exports} LINKER:--
 if(NOT TUSK_SANITIZE)
   target_link_options(libhdfs PRIVATE LINKER:--no-undefined)
 endif()
-tusk_precompiled(libhdfs standard)
-tusk_cold(libhdfs)
+tusk_optimize(libhdfs)
 
 # Two libraries without any code.
 set(empty ${CMAKE_CURRENT_BINARY_DIR}/empty.c)

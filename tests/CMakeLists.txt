@@ -2,17 +2,17 @@ if(NOT TUSK_TESTS)
   return()
 endif()
 
-# tusk_shell_test(name script LABELS l TIMEOUT s): a script that drives the real programs.
+# tusk_shell_test(name script [ARGS a] LABELS l TIMEOUT s): a script that drives the real programs.
 function(tusk_shell_test name script)
-  cmake_parse_arguments(ARG "" "TIMEOUT" "LABELS" ${ARGN})
-  add_test(NAME ${name} COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/${script})
+  cmake_parse_arguments(ARG "" "TIMEOUT" "ARGS;LABELS" ${ARGN})
+  add_test(NAME ${name} COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${ARG_ARGS})
   math(EXPR timeout "${ARG_TIMEOUT} * ${TUSK_SLOWDOWN}")
   if(DEFINED ENV{TUSK_DEEP} AND NOT TUSK_SANITIZE)
     math(EXPR timeout "${timeout} * 15")
   endif()
-  # Tests run side by side, but one whose head has a line "# ALONE: why" has the machine for itself.
+  # Tests run side by side. In the deep check, one whose head has a line "# ALONE: why" has the machine for itself.
   file(STRINGS ${script} alone REGEX "^# ALONE: ")
-  if(alone)
+  if(alone AND DEFINED ENV{TUSK_DEEP})
     set_tests_properties(${name} PROPERTIES RUN_SERIAL ON)
   endif()
   # ctest begins with the highest cost, so that no long test is left to run by itself at the end.
@@ -28,17 +28,20 @@ if(TUSK_UNITY AND NOT TUSK_SANITIZE)
 endif()
 
 # The libraries with planted bugs (common/fault/planted_bug.h) are compiled once more with these bugs in
-# them, as planted_NAME. A program that links such objects takes nothing from the library that ships.
+# them, as planted_NAME. A program that links such objects takes only the rest from the library that ships.
 foreach(library datanode_link namenode_blocks namenode_edits namenode_ha journal_quorum namenode_namesystem)
-  get_target_property(sources ${library} SOURCES)
+  get_target_property(sources ${library} TUSK_PLANTED_SOURCES)
+  if(NOT sources)
+    get_target_property(sources ${library} SOURCES)
+  endif()
   get_target_property(folder ${library} SOURCE_DIR)
   list(TRANSFORM sources PREPEND ${folder}/)
   add_library(planted_${library} OBJECT ${sources})
   target_link_libraries(planted_${library} PRIVATE ${library})
   target_compile_definitions(planted_${library} PRIVATE TUSK_PLANTED_BUGS)
-  tusk_precompiled(planted_${library} standard)
-  tusk_cold(planted_${library})
+  tusk_unit(planted_${library} COLD)
+  tusk_optimize(planted_${library})
   list(APPEND planted_libraries planted_${library})
 endforeach()
 
-tusk_folders(engine model sim durability integration compat shell fuzz)
+tusk_folders(engine model sim durability integration tables compat shell fuzz)

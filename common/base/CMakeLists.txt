@@ -4,5 +4,4 @@ tusk_library(common_base SRCS status.cc log.cc random.cc hex.cc clock.cc exit.cc
 set_source_files_properties(status.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_compile_definitions(common_base PRIVATE TUSK_RELEASE="${PROJECT_VERSION}")
 tusk_library(common_json SRCS json.cc DEPS common_base)
-tusk_cold(common_json)
 tusk_test(common_base_test SRCS status_test.cc bytes_test.cc json_test.cc text_test.cc DEPS common_base common_json LABELS unit)

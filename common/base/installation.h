@@ -13,7 +13,7 @@ namespace tusk {
 // Returns the folder above the one that holds the running program.
 std::string InstallationDir();
 
-// Returns "0.1.0+402.g39865e2" for an installation (the release, then the number and the name of
+// Returns "0.2.0+402.g39865e2" for an installation (the release, then the number and the name of
 // the commit), and the release alone for a build folder. It is read at the first call: a daemon
 // that asks at its start goes on telling its own version after a newer package was installed.
 const std::string& InstalledVersion();

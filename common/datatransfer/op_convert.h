@@ -30,7 +30,7 @@ Status Parse(std::string_view bytes, Message* message) {
   if (bytes.size() > kMaxOpMessageBytes ||
       !message->ParsePartialFromArray(bytes.data(), static_cast<int>(bytes.size())) ||
       !message->IsInitialized()) {
-    return InvalidArgumentError("malformed " + message->GetTypeName() + " of " +
+    return InvalidArgumentError("malformed " + std::string(message->GetTypeName()) + " of " +
                                 std::to_string(bytes.size()) + " bytes");
   }
   return Status::Ok();

@@ -12,7 +12,7 @@ Status CheckMessageSize(size_t bytes) {
 
 StatusOr<std::string> PackMessage(const google::protobuf::MessageLite& message) {
   if (!message.IsInitialized()) {
-    return InvalidArgumentError(message.GetTypeName() +
+    return InvalidArgumentError(std::string(message.GetTypeName()) +
                                 " lacks: " + message.InitializationErrorString());
   }
   const size_t size = message.ByteSizeLong();
@@ -28,7 +28,7 @@ Status UnpackMessage(std::string_view bytes, google::protobuf::MessageLite* mess
   // Partial first: the other parse writes to stderr when a required field is missing.
   if (!message->ParsePartialFromArray(bytes.data(), static_cast<int>(bytes.size())) ||
       !message->IsInitialized()) {
-    return InvalidArgumentError("malformed " + message->GetTypeName() + " of " +
+    return InvalidArgumentError("malformed " + std::string(message->GetTypeName()) + " of " +
                                 std::to_string(bytes.size()) + " bytes");
   }
   return Status::Ok();

@@ -10,6 +10,7 @@
 #include <netinet/in.h>
 #include <sys/socket.h>
 
+#include <cstdlib>
 #include <cstring>
 #include <memory>
 #include <mutex>
@@ -37,8 +38,8 @@ struct grpc_socket_mutator {
 void grpc_socket_mutator_init(grpc_socket_mutator* mutator,
                               const grpc_socket_mutator_vtable* vtable);
 
-// Which of its resolvers gRPC uses; exported by libgrpc.so without a header, too.
-void gpr_global_config_set_grpc_dns_resolver(const char* value);
+// Which of its resolvers gRPC uses; exported without a header, too. Later versions lack it.
+[[gnu::weak]] void gpr_global_config_set_grpc_dns_resolver(const char* value);
 
 namespace tusk {
 namespace {
@@ -48,7 +49,11 @@ using grpc::ByteBuffer;
 // The system's own: names mean the same here as everywhere else on the machine (/etc/hosts,
 // nsswitch.conf). gRPC looks at this when it starts.
 const bool kSystemResolver = [] {
-  gpr_global_config_set_grpc_dns_resolver("native");
+  if (gpr_global_config_set_grpc_dns_resolver != nullptr) {
+    gpr_global_config_set_grpc_dns_resolver("native");
+  } else {
+    ::setenv("GRPC_DNS_RESOLVER", "native", /*overwrite=*/0);
+  }
   return true;
 }();
 

@@ -1,5 +1,5 @@
 tusk_library(
-  common_rpc HEADERS network
+  common_rpc
   SRCS frame.cc exceptions.cc rpc_call.cc protocol_meta_info.cc server_core.cc server_handshake.cc
        server_connection.cc server.cc client_handshake.cc client_connection.cc client.cc
        retry_policy.cc failover.cc proxy_users.cc

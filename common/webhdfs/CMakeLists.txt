@@ -1,6 +1,5 @@
 tusk_library(common_webhdfs SRCS answers.cc remote_exception.cc
              DEPS common_http common_json common_protocol common_rpc)
-tusk_cold(common_webhdfs)
 # What only the daemons need.
 tusk_library(common_webhdfs_request SRCS request.cc service.cc
              DEPS common_webhdfs common_browser_guard common_config re2lib)

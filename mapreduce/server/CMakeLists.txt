@@ -56,7 +56,7 @@ tusk_library(mapreduce_open SRCS open_engine.cc DEPS mapreduce_rdd mapreduce_api
 # program load gRPC. Both must come from one build, or there would be a second registry of operators.
 set(libtusk_parts common_base mapreduce_plan mapreduce_api mapreduce_formats mapreduce_rdd
                   mapreduce_streaming mapreduce_python mapreduce_open client)
-file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/libtusk.cc "// Everything is in the parts.\n")
+file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/libtusk.cc CONTENT "// Everything is in the parts.\n")
 add_library(libtusk SHARED ${CMAKE_CURRENT_BINARY_DIR}/libtusk.cc)
 set_target_properties(libtusk PROPERTIES OUTPUT_NAME tusk EXPORT_NAME tusk)
 target_compile_features(libtusk INTERFACE cxx_std_20)

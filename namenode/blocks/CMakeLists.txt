@@ -5,6 +5,7 @@ tusk_library(
        placement_policy.cc redundancy.cc redundancy_queue.cc replica_map.cc report_state.cc safe_mode.cc
        balancer.cc maintenance.cc node_directory.cc pending_moves.cc redundancy_moves.cc
   DEPS common_base common_concurrent common_protocol common_net)
+tusk_isolate_planted_bugs(namenode_blocks)
 tusk_test(namenode_blocks_test
           SRCS block_manager_test.cc decommission_test.cc epoch_test.cc follower_test.cc held_replicas_test.cc
                redundancy_test.cc structures_test.cc balancer_test.cc maintenance_test.cc

@@ -14,6 +14,7 @@ tusk_library(namenode_namesystem
                   edit_events.cc event_history.cc ops/system_attributes_op.cc
              DEPS namenode_blocks namenode_edits common_base common_concurrent common_fault common_io
                   common_protocol common_security proto_tusk_edits)
+tusk_isolate_planted_bugs(namenode_namesystem)
 tusk_test(namenode_namesystem_test
           SRCS backup_test.cc callers_test.cc concurrency_test.cc directory_test.cc full_disk_test.cc
                namesystem_test.cc restart_test.cc salvage_test.cc skip_ids_test.cc writing_test.cc

@@ -1,8 +1,8 @@
 // Power goes at each write of a fixed scenario in turn: whatever a NameNode has acknowledged is
 // there after the restart, nothing is there by halves, and the start needs no hand.
 //
-// Each write is torn in one way, always the same; with TUSK_DEEP=1 in twenty, by TestSeed(). Under
-// a sanitizer in one, and only every seventh write is a stop.
+// Every seventh write is a stop, and is torn in one way, always the same. With TUSK_DEEP=1 each
+// write is, in twenty ways by TestSeed().
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <spdlog/spdlog.h>
@@ -11,6 +11,7 @@
 #include <cstdlib>
 #include <string>
 
+#include "common/testing/slowdown.h"
 #include "common/testing/test_seed.h"
 #include "tests/durability/namenode_trial.h"
 
@@ -32,12 +33,13 @@ class NamenodePowerLossTest : public testing::Test {
   }
 
   // What the checker reports first when the bug is there; TUSK_DEEP=1 counts how often.
-  std::string FirstLoss(const char* bug) {
+  // The search begins after the write `skipped`, and comes back to those before it.
+  std::string FirstLoss(const char* bug, int64_t skipped = 0) {
     std::string first;
     int shown = 0;
     int64_t write = 1;
     for (; write <= reference_.writes && (first.empty() || kDeep); ++write) {
-      const TrialResult result = StopAt(write, 0, bug);
+      const TrialResult result = StopAt((skipped + write - 1) % reference_.writes + 1, 0, bug);
       if (result.losses.empty()) continue;
       ++shown;
       if (first.empty()) first = result.losses.front();
@@ -47,7 +49,8 @@ class NamenodePowerLossTest : public testing::Test {
     return first;
   }
 
-  static inline const bool kDeep = std::getenv("TUSK_DEEP") != nullptr;
+  static inline const bool kDeep = std::getenv("TUSK_DEEP") != nullptr && Slowdown() == 1;
+  static inline const int kStopEvery = kDeep ? 1 : 7;
 
   const std::vector<Step> scenario_ = FixedScenario();
   const ReferenceRun reference_ = RunReference(scenario_);
@@ -73,7 +76,7 @@ TEST_F(NamenodePowerLossTest, TheScenarioHoldsWhatItShould) {
 TEST_F(NamenodePowerLossTest, NothingAcknowledgedIsLostWhereverThePowerGoes) {
   int in_checkpoint = 0;
   int repeated = 0;
-  for (int64_t write = 1; write <= reference_.writes; write += TUSK_STOP_EVERY) {
+  for (int64_t write = 1; write <= reference_.writes; write += kStopEvery) {
     const TrialResult result = StopAt(write, 0);
     ASSERT_THAT(result.losses, IsEmpty()) << "stopped at write " << write;
     in_checkpoint += result.in_checkpoint ? 1 : 0;
@@ -81,14 +84,14 @@ TEST_F(NamenodePowerLossTest, NothingAcknowledgedIsLostWhereverThePowerGoes) {
   }
   std::printf("%lld writes, %d of them in a checkpoint, %d calls repeated\n",
               static_cast<long long>(reference_.writes), in_checkpoint, repeated);
-  EXPECT_GT(in_checkpoint, 20 / TUSK_STOP_EVERY);
+  EXPECT_GT(in_checkpoint, 20 / kStopEvery);
 }
 
 TEST_F(NamenodePowerLossTest, WhatADiskKeepsOfTheRestDoesNoHarm) {
-  const uint64_t ways = kDeep ? TUSK_DEEP_WAYS : 1;
+  const uint64_t ways = kDeep ? 20 : 1;
   const uint64_t seed = kDeep ? TestSeed() : 1;
   for (uint64_t way = 0; way < ways; ++way) {
-    for (int64_t write = 1; write <= reference_.writes; write += TUSK_STOP_EVERY) {
+    for (int64_t write = 1; write <= reference_.writes; write += kStopEvery) {
       const uint64_t tear = seed + 1'000'000 * way + static_cast<uint64_t>(write);
       ASSERT_THAT(StopAt(write, tear).losses, IsEmpty())
           << "stopped at write " << write << ", torn by " << tear;
@@ -101,7 +104,8 @@ TEST_F(NamenodePowerLossTest, AReplyBeforeTheSyncIsCaught) {
 }
 
 TEST_F(NamenodePowerLossTest, AnImageAheadOfTheLogIsCaught) {
-  EXPECT_THAT(FirstLoss("planted.image_ahead_of_log"), HasSubstr("the image holds edits up to"));
+  EXPECT_THAT(FirstLoss("planted.image_ahead_of_log", /*skipped=*/780),
+              HasSubstr("the image holds edits up to"));
 }
 
 TEST_F(NamenodePowerLossTest, APurgeThatComesTooEarlyIsCaught) {

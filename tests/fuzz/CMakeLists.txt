@@ -1,33 +1,31 @@
 # Fuzz targets. With libFuzzer (preset fuzz) `ninja fuzzers` makes them and no more than what they link.
 # In every other build each is a unit test that runs the target's seeds, so that no target can rot.
 add_custom_target(fuzzers)
-if(NOT TUSK_FUZZ)
-  add_library(fuzz_replay OBJECT replay_seeds.cc)
-  target_link_libraries(fuzz_replay PRIVATE common_base)
-  tusk_precompiled(fuzz_replay standard)
-endif()
 
 # tusk_fuzzer(name [SRCS ...] DEPS ...): <name>_fuzz.cc, with SRCS, becomes the program fuzz/<name>.
 function(tusk_fuzzer name)
   cmake_parse_arguments(ARG "" "" "SRCS;DEPS" ${ARGN})
+  if(NOT TUSK_FUZZ)
+    # Two programs share them, since a single one would take the compiler too much memory.
+    set(program fuzz_hdfs_tests)
+    if(ARG_DEPS MATCHES "yarnlite|mapreduce|cli_")
+      set(program fuzz_yarn_tests)
+    endif()
+    file(STRINGS ${name}_fuzz.cc shared_headers REGEX "^#include .tests/fuzz/")
+    list(JOIN shared_headers "\n" shared_headers)
+    configure_file(replay_seeds.cc.in ${name}_seeds.cc @ONLY)
+    tusk_test(${program} SRCS ${CMAKE_CURRENT_BINARY_DIR}/${name}_seeds.cc ${ARG_SRCS} DEPS ${ARG_DEPS} LABELS unit)
+    return()
+  endif()
   add_executable(fuzz_${name} ${name}_fuzz.cc ${ARG_SRCS})
   set_target_properties(fuzz_${name} PROPERTIES OUTPUT_NAME ${name} RUNTIME_OUTPUT_DIRECTORY
                                                                     ${PROJECT_BINARY_DIR}/fuzz)
   target_link_libraries(fuzz_${name} PRIVATE ${ARG_DEPS} tusk_spdlog protobuf::libprotobuf-lite
                                              common_base)
   add_dependencies(fuzzers fuzz_${name})
-  if(TUSK_FUZZ)
-    target_sources(fuzz_${name} PRIVATE fuzz_target.cc)
-    set_source_files_properties(fuzz_target.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-    target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
-  else()
-    target_link_libraries(fuzz_${name} PRIVATE fuzz_replay)
-    tusk_test_code(fuzz_${name})
-    add_dependencies(unit_tests fuzz_${name})
-    add_test(NAME fuzz.${name}_takes_its_seeds COMMAND fuzz_${name})
-    math(EXPR timeout "60 * ${TUSK_SLOWDOWN}")
-    set_tests_properties(fuzz.${name}_takes_its_seeds PROPERTIES LABELS unit TIMEOUT ${timeout})
-  endif()
+  target_sources(fuzz_${name} PRIVATE fuzz_target.cc)
+  set_source_files_properties(fuzz_target.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
 endfunction()
 
 tusk_fuzzer(archive DEPS common_archive common_testing)

@@ -91,4 +91,4 @@ class BadInput(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=["test_bad_input"])
+    unittest.main()

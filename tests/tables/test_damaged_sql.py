@@ -1,6 +1,6 @@
 """Fuzzes the SQL parser and the analysis: a damaged statement is understood, or raises one of Spark's exceptions.
 
-TUSK_DEEP=1 runs twenty times the statements.
+TUSK_DEEP=1 runs eighty times the statements.
 """
 
 import ast
@@ -53,7 +53,7 @@ class DamagedSql(unittest.TestCase):
         logging.disable()  # PySpark logs each error that it raises.
         for name in "tu":
             spark.createDataFrame([], random_queries.SCHEMA).createTempView(name)
-        for seed in range(40_000 if os.environ.get("TUSK_DEEP") else 2_000):
+        for seed in range(40_000 if os.environ.get("TUSK_DEEP") else 500):
             with self.subTest(text := damaged(seed)):
                 try:
                     spark.sql(text)

@@ -55,4 +55,4 @@ class Repetitions(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=["test_repetitions"])
+    unittest.main()

@@ -3,7 +3,6 @@ tusk_library(
   SRCS applications.cc attempts.cc containers.cc expiry.cc masters.cc node_events.cc nodes.cc queues.cc records.cc
        recovery.cc resource_manager.cc role.cc state/state_edits.cc state/state_log.cc
   DEPS journal_log proto_tusk_resource_manager yarnlite_scheduler yarnlite_wire yarnlite_api common_security common_concurrent)
-tusk_cold(yarnlite_resourcemanager)
 tusk_test(
   yarnlite_resourcemanager_test
   SRCS applications_test.cc attempts_test.cc node_events_test.cc recovery_test.cc state/state_edits_test.cc
