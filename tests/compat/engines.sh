@@ -11,7 +11,6 @@ umask 022
 chmod 755 "$scratch"
 mkdir "$installed"
 
-deep() { [ -n "${TUSK_DEEP:-}" ]; }
 step() { echo "[$SECONDS s] $*"; }
 user() { on node1 env -C "$scratch" "$@"; }
 

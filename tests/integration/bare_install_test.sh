@@ -6,7 +6,7 @@
 # TIMEOUT: 5400 s
 . "$(dirname "$0")/../lib/cluster.sh"
 . "$(dirname "$0")/../lib/packages.sh"
-[ -n "${TUSK_DEEP:-}" ] && [ "$(id -u)" = 0 ] || { echo "SKIPPED: it needs TUSK_DEEP=1 and root"; exit 77; }
+needs_deep_and_root
 
 # Installs into a fresh virtual environment and counts words. Sets $took_ms.
 install_and_count() {  # WHAT PIP INSTALLS

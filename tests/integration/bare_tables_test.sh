@@ -6,7 +6,7 @@
 . "$(dirname "$0")/../lib/cluster.sh"
 . "$(dirname "$0")/../lib/packages.sh"
 . "$(dirname "$0")/../lib/tutorial.sh"
-[ -n "${TUSK_DEEP:-}" ] && [ "$(id -u)" = 0 ] || { echo "SKIPPED: it needs TUSK_DEEP=1 and root"; exit 77; }
+needs_deep_and_root
 step() { echo "[$SECONDS s] $*"; }
 
 root=$scratch/bookworm

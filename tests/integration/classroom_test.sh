@@ -80,4 +80,4 @@ hdfs dfs -chown -R student1 /tmp/hadoop-yarn/staging/.libraries
 begin student2 session.py "$(date +%s%3N)"
 ends_well student2
 expect_libraries 2
-if compares_figures; then [ "$(sort -n answers | tail -n 1)" -le 20000 ] || fail "a user has waited for more than 20 s"; fi
+if judges_times; then [ "$(sort -n answers | tail -n 1)" -le 20000 ] || fail "a user has waited for more than 20 s"; fi

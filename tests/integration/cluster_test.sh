@@ -8,7 +8,7 @@ start_cluster --workers 3
 took_ms=$((($(date +%s%N) - began) / 1000000))
 echo "cluster start took $took_ms ms"
 # 2 s is what we promise on a quiet machine; a test machine may be busy.
-[ "$took_ms" -lt $((6000 * slowdown)) ] || fail "cluster start took $took_ms ms"
+! judges_times || [ "$took_ms" -lt 6000 ] || fail "cluster start took $took_ms ms"
 
 expect_contains "$(tusk cluster status --dir "$cluster")" namenode
 head -c 300000 /dev/urandom >"$scratch/file"

@@ -39,7 +39,7 @@ crowd() {
   local name=$1 pid=$2 limit_mb=$3 before alone crowded again share
   shift 3
   before=$(peak_kb "$pid")
-  alone=$(operations)
+  if judges_times; then alone=$(operations); fi
   forget_peak "$pid"
   before=$(peak_kb "$pid")
   coproc CROWD { exec "$lib/crowd.py" "$@"; }
@@ -50,7 +50,7 @@ crowd() {
   # A stall of the machine or its disk spoils one short sample. A server that suffers from the crowd spoils them all.
   for _ in 1 2 3; do
     crowded=$(operations)
-    if ! compares_figures || [ $((100 * crowded / alone)) -ge 80 ]; then break; fi
+    if ! judges_times || [ $((100 * crowded / alone)) -ge 80 ]; then break; fi
   done
   tusk dfs -D dfs.client.read.shortcircuit=false -cat /file | cmp - "$scratch/file" || fail "$name: a file reads wrong"
   local grown=$((($(peak_kb "$pid") - before) / 1024))
@@ -58,12 +58,14 @@ crowd() {
   local closed
   read -r -t 60 closed <&"${CROWD[0]}" || fail "$name: the crowd does not end"
   wait "$crowd_pid" || fail "$name: the crowd failed"
+  echo "$name: $grown MB more memory at most, $crowded calls of others; $closed"
+  [ "$crowded" -gt 0 ] || fail "$name: others are not served"
+  compares_figures || return 0
+  [ "$grown" -le "$limit_mb" ] || fail "$name: $grown MB more memory, at most $limit_mb are right"
+  judges_times || return 0
   again=$(operations)
   [ "$again" -gt "$alone" ] || alone=$again  # the machine itself may have become slower
   share=$((100 * crowded / alone))
-  echo "$name: $grown MB more memory at most, others served at $share % of their rate; $closed"
-  compares_figures || return 0
-  [ "$grown" -le "$limit_mb" ] || fail "$name: $grown MB more memory, at most $limit_mb are right"
   # 80 % is what we promise; a test machine does other things too.
   [ "$share" -ge 60 ] || fail "$name: others are served at $share % of their rate"
 }

@@ -23,11 +23,11 @@ at_finish=(show_logs "${at_finish[@]}")
 
 new=$("$sources/packaging/build_deb.py" "$scratch/dist")
 dpkg-deb --raw-extract "$new" "$scratch/tree"
-if command -v systemd-analyze >/dev/null; then
+if [ -x /usr/bin/systemd-analyze ]; then
   # The units name their programs by absolute paths, so the package is laid over /usr for this look.
   expect_equal "$(unshare --mount bash -ec 'mount -t overlay overlay -o "lowerdir=$0/usr:/usr" /usr
-    mount -t tmpfs tmpfs /run; systemd-analyze verify /usr/lib/systemd/system/tusk-*.service 2>&1 | grep tusk || true
-    systemd-analyze verify /usr/lib/systemd/system/tusk-*.service 2>/dev/null; echo sound' "$scratch/tree")" sound
+    mount -t tmpfs tmpfs /run; /usr/bin/systemd-analyze verify /usr/lib/systemd/system/tusk-*.service 2>&1 | grep tusk || true
+    /usr/bin/systemd-analyze verify /usr/lib/systemd/system/tusk-*.service 2>/dev/null; echo sound' "$scratch/tree")" sound
 else
   echo "systemd-analyze is not here: the units are not verified"
 fi

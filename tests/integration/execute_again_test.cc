@@ -19,6 +19,8 @@ namespace tusk::namenode {
 namespace {
 
 constexpr const char* kNote = "TUSK_EXECUTE_AGAIN_NOTE";
+// No other test uses this address, so none takes the port between the two programs.
+constexpr const char* kHost = "127.0.21.1";
 
 // What the process of the test below does: it runs twice.
 TEST(ExecuteAgainTest, DISABLED_Process) {
@@ -29,10 +31,10 @@ TEST(ExecuteAgainTest, DISABLED_Process) {
     int pid = 0;
     std::ifstream(note) >> port >> pid;
     ASSERT_EQ(pid, ::getpid());
-    ASSERT_OK(Listener::Listen({"127.0.0.1", port}));  // or it would be in use
+    ASSERT_OK(Listener::Listen({kHost, port}));  // or it would be in use
     return;
   }
-  auto listener = Listener::Listen({"127.0.0.1", 0});
+  auto listener = Listener::Listen({kHost, 0});
   ASSERT_OK(listener);
   ASSERT_GE(::dup(listener->fd()), 0);  // without close-on-exec
   std::ofstream(note) << listener->port() << " " << ::getpid() << std::endl;

@@ -45,13 +45,16 @@ runner_away_from_driver() {
   return 1
 }
 
-for mode in disk memory; do
+# A runner holds the map outputs of memory mode, and a NodeManager serves those of disk mode.
+for mode in memory ${TUSK_DEEP:+disk}; do
   sort $mode runner-$mode
   pick_runner
   during "Map terasort" 15
   kill_hard "$runner"
   expect_sorted runner-$mode
+done
 
+for mode in disk ${TUSK_DEEP:+memory}; do
   # When the maps are done, so that its map outputs are missed.
   sort $mode node-$mode
   pick_runner

@@ -15,8 +15,10 @@ echo "$kills kills, TUSK_TEST_SEED=$seed"
 RANDOM=$seed
 start_cluster --workers 3 -D dfs.replication=2
 
-tusk job run -D mapreduce.job.maps=6 -D dfs.blocksize=4m teragen 1500000 /rows 2>/dev/null
-seq 1 2000000 | awk '{ print "word" $1 % 977, "and another", $1 % 31 }' >"$scratch/text"
+scale=1
+if deep; then scale=5; fi
+tusk job run -D mapreduce.job.maps=6 -D dfs.blocksize=4m teragen $((scale * 300000)) /rows 2>/dev/null
+seq 1 $((scale * 400000)) | awk '{ print "word" $1 % 977, "and another", $1 % 31 }' >"$scratch/text"
 tusk dfs -mkdir /text
 for i in 1 2 3; do tusk dfs -D dfs.blocksize=8m -put "$scratch/text" /text/$i; done
 

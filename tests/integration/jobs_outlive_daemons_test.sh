@@ -189,7 +189,7 @@ check_results() {
   eventually 30 all_succeeded
   median=$(sort -n "$gates/after-kill" | sed -n "$((rounds / 2 + 1))p")
   step "$setup: from a kill to the end of a new job: median $median ms of $(xargs <"$gates/after-kill")"
-  if deep && compares_figures; then [ "$median" -le 1000 ] || fail "that is more than a second"; fi
+  if judges_times; then [ "$median" -le 1000 ] || fail "that is more than a second"; fi
 }
 
 [ $# -gt 0 ] || set -- pair single

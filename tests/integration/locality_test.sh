@@ -14,17 +14,11 @@ awk 'BEGIN { srand(7); while (bytes < 48 * 1048576) {
   bytes += length(line) + 1 } }' >"$scratch/text"
 truncate -s $((blocks * 1048576)) "$scratch/text"
 held() { tusk fsck /text -files -blocks -locations | grep -c "127.0.10.$1:" || true; }
-# A heartbeat that counts a writer makes its worker the less liked one until the next: longer than a put.
-spread() {
-  tusk dfs -put -f "$scratch/text" /text
-  local worker
-  for worker in 1 2 3; do [ "$(held $worker)" -ge 5 ] || return 1; done
-}
-eventually 30 spread
-for worker in 1 2 3; do echo "worker $worker holds $(held $worker) of $blocks blocks"; done
+tusk dfs -put "$scratch/text" /text
+expect_equal "$(held 1) $(held 2) $(held 3)" "16 16 16" "blocks on the workers"
 
-# The wait for a slot beside the block is a time, which a slow build may take for a task.
-if compares_figures; then at_least=95; else at_least=60; fi
+# The wait for a slot beside the block is a time, which a slow build or a busy machine may take for a task.
+if judges_times; then at_least=95; else at_least=60; fi
 share() {  # PART WHOLE GROUP...: at least 95 in 100
   [ $(($1 * 100)) -ge $(($2 * at_least)) ] || fail "$3: $1 of $2"
   echo "$3: $1 of $2"

@@ -28,7 +28,7 @@ done
 median=$(printf '%s\n' "${times[@]}" | sort -n | sed -n 6p)
 echo "ms per job: ${times[*]}; median $median"
 # 150 to 200 ms on a quiet machine. A wait for a held call or a heartbeat would make each take a second.
-[ "$median" -lt $((800 * slowdown)) ] || fail "the median of short jobs is $median ms"
+! judges_times || [ "$median" -lt 800 ] || fail "the median of short jobs is $median ms"
 
 # One that is killed by its driver, one by the ResourceManager, one whose mapper fails.
 awk 'BEGIN { for (i = 0; i < 400000; i++) print "word" i % 977, "and another", i }' >"$scratch/text"

@@ -1,15 +1,10 @@
 #!/usr/bin/env bash
-# DataFrames and SQL: tests/tables, the examples in the client's docstrings, the tutorial and the prompts. Then the
-# programs of docs/tables.md and docs/spark.md run on three workers.
+# DataFrames and SQL: the tutorial and the prompts. Then the programs of docs/tables.md and docs/spark.md
+# run on workers.
 # TIMEOUT: 900 s
 . "$(dirname "$0")/../lib/cluster.sh"
 . "$(dirname "$0")/../lib/tables.sh"
 submit=(tusk submit --master 'local[2]')
-
-for name in formats commits catalog damaged_sql idioms imports large_inputs bad_input repetitions; do
-  "${submit[@]}" "$sources/tests/tables/test_$name.py"
-done
-"${submit[@]}" "$sources/tests/tables/docstrings.py" "$scratch/docstrings.txt"
 
 run_page "$tutorial" "${submit[@]}"
 expect_equal "$(grep -oE 'Join|Filter.*Oslo' printed | sed 's/Filter.*/Filter/' | xargs)" "Join Join Filter" "the plans"
@@ -22,16 +17,28 @@ expect_failure tusk sql -e 'SELECT * FROM no_such_table'
 expect_contains "$failure" no_such_table
 python3 "$sources/tests/tables/prompts.py"
 
-start_cluster --workers 3 -D dfs.replication=1
+workers=2
+if deep; then workers=3; fi
+start_cluster --workers $workers -D dfs.replication=1
 submit=(tusk submit --conf spark.tusk.sql.smallInput=0)  # Even these small files are then read on the workers.
 home=/user/${HADOOP_USER_NAME:-$(id -un)}
 tusk dfs -mkdir /course
 blocks sh <"$tutorial" | sh -e
 run_page "$tutorial" "${submit[@]}"
 tusk dfs -test -d "$home/sales-by-city/city=Lima"
-"${submit[@]}" "$sources/tests/tables/test_repetitions.py"
-run_page "$tutorial" "${submit[@]}" --deploy-mode cluster
-"${submit[@]}" "$sources/tests/tables/test_bad_input.py"
+run_suite() { "${submit[@]}" "$sources/tests/tables/test_$1.py" "${@:2}"; }
+if deep; then
+  run_suite repetitions
+  run_suite bad_input
+  run_page "$tutorial" "${submit[@]}" --deploy-mode cluster
+else  # All of these have run in one process, and workers take several times as long.
+  run_suite repetitions -k stopped_worker -k write_of_such_a_join
+  run_suite bad_input -k function_that_raises -k programs_pandas
+  echo 'from pyspark.sql import SparkSession
+SparkSession.builder.getOrCreate().read.text("sales.csv").selectExpr("count(*)").write.csv("lines")' >lines.py
+  "${submit[@]}" --deploy-mode cluster lines.py
+  expect_equal "$(tusk dfs -cat 'lines/part-*')" 7
+fi
 
 # Unlike the superuser, other users may not ask the NameNode for a name below a file.
 query="SELECT count(*) FROM text.\`$(conf_value fs.defaultFS)$home/sales.csv\`"

@@ -9,7 +9,7 @@
 make_wheel
 venv="$scratch/my venv"
 python3 -m venv --without-pip "$venv"
-quietly "$tools/pip" --python "$venv/bin/python" install --no-index "$wheel"
+quietly "$tools/pip" --python "$venv/bin/python" install --no-index --no-compile "$wheel"
 quietly env UV_TOOL_DIR="$scratch/uv/tools" UV_TOOL_BIN_DIR="$scratch/uv/bin" \
   "$tools/uv" tool install --offline --no-cache --python "$tools/python" "$wheel"
 python3 -m venv --without-pip "$scratch/linked"

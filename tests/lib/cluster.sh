@@ -9,6 +9,8 @@
 # with a sanitizer. Limits of time grow with it; figures are judged only where it is 1 (compares_figures).
 set -euo pipefail
 : "${TUSK_BIN:?set TUSK_BIN to the folder of the programs}"
+# In CI, tests get only the programs of a bare system (scripts/bare_path.py). Stock clients need more.
+if [[ -n ${TUSK_BARE_PATH:-} && $0 != *compat/* ]]; then PATH=$TUSK_BARE_PATH; fi
 PATH=$TUSK_BIN:$PATH
 slowdown=${TUSK_SLOWDOWN:-1}
 scratch=$(mktemp -d "${TMPDIR:-/tmp}/tusk-it-XXXXXX")
@@ -54,6 +56,9 @@ sanitizers_spoke() {
 
 # Whether times and memory are those of the programs as they ship.
 compares_figures() { [ "$slowdown" = 1 ]; }
+deep() { [ -n "${TUSK_DEEP:-}" ]; }
+# Times mean nothing on a busy machine. In the deep check, a test with "# ALONE:" in its head has the machine to itself.
+judges_times() { deep && compares_figures; }
 set -E
 trap 'echo "FAILED: line $LINENO of ${BASH_SOURCE##*/}: $BASH_COMMAND" >&2' ERR
 
@@ -73,10 +78,11 @@ expect_failure() {  # COMMAND...: must exit non-zero; its stderr lands in $failu
 
 # eventually SECONDS COMMAND...: waits for a condition, never for a time.
 eventually() {
-  local until=$(($(date +%s) + $1 * slowdown)); shift
+  local wait_began=$SECONDS wait_limit=$(($1 * slowdown)); shift
   until "$@" >/dev/null 2>&1; do
-    [ "$(date +%s)" -lt "$until" ] || fail "did not come true: $*"
-    sleep 0.05
+    [ $((SECONDS - wait_began)) -lt $wait_limit ] || fail "did not come true: $*"
+    # A long wait asks less often, and leaves the processors to the other tests.
+    if [ $((SECONDS - wait_began)) -lt 2 ]; then sleep 0.05; else sleep 0.25; fi
   done
 }
 

@@ -4,6 +4,10 @@ sources=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 TUSK_BUILD_DIR=$(cd "$TUSK_BIN/.." && pwd)
 export TUSK_BUILD_DIR
 compares_figures || { echo "SKIPPED: a build with a sanitizer is not packaged"; exit 77; }
+if grep -qs '^TUSK_CONDA_PREFIX:.*=.' "$TUSK_BUILD_DIR/CMakeCache.txt"; then
+  echo "SKIPPED: packages for other machines need a build with Debian's libraries"
+  exit 77
+fi
 
 # Runs a command and shows its output only when it fails. The output stays in $scratch/said.
 quietly() { "$@" >"$scratch/said" 2>&1 || { cat "$scratch/said" >&2; fail "$*"; }; }
@@ -17,8 +21,17 @@ make_wheel() {
     [ -e "$home/ready" ] ||
       { python3 -m venv "$home" && "$tools/pip" install -q hatchling==1.27.0 uv && touch "$home/ready"; }
   ) 9>"$home.lock" || skip_unless_required "hatchling and uv cannot be installed"
-  quietly "$tools/pip" wheel --no-build-isolation --no-index -w "$scratch/dist" "$sources"
-  wheel=$(echo "$scratch"/dist/*.whl)
+  # The tests of one run of ./check share a wheel.
+  local folder=${TUSK_CHECK_DIR:-$scratch}/wheel
+  (
+    flock 9
+    compgen -G "$folder/*.whl" >/dev/null || quietly "$tools/pip" wheel --no-build-isolation --no-index -w "$folder" "$sources"
+  ) 9>"$folder.lock"
+  wheel=$(echo "$folder"/*.whl)
+}
+
+needs_deep_and_root() {
+  deep && [ "$(id -u)" = 0 ] || { echo "SKIPPED: it needs TUSK_DEEP=1 and root"; exit 77; }
 }
 
 # Makes a Debian with nothing but its essential packages. It fetches further ones as this machine does.
@@ -39,7 +52,15 @@ bare_debian() {  # SUITE FOLDER
 # a loopback device of its own.
 inside() {
   unshare --mount --pid ${own_network:+--net} --fork --kill-child sh -ec '[ -z "$2" ] || ip link set lo up
-    mount -t proc proc "$0/proc"; mount --rbind /dev "$0/dev"
+    mount -t proc proc "$0/proc"; mount --rbind /dev "$0/dev"; mount -t sysfs sys "$0/sys"
     exec chroot "$0" env -i -C /root HOME=/root PATH=/root/lab/bin:/usr/sbin:/usr/bin DEBIAN_FRONTEND=noninteractive \
       PIP_CERT=/root/trusted.crt bash -ec "$1"' "$root" "$1" "${own_network:-}"
+}
+
+# Runs the README's two commands in a clone of the last commit, on a bare system.
+follow_readme() {  # SUITE
+  root=$scratch/$1
+  bare_debian "$1" "$root"
+  git clone -q "$sources" "$root/root/clone"
+  inside 'cd clone; ./demo; ./check'
 }

@@ -65,7 +65,7 @@ class SameUser(unittest.TestCase):
         self.addCleanup(self.listener.kill)
         self.port = int(self.listener.stdout.readline())
 
-    def send(self, host, text, uid=0):
+    def send(self, host, text, uid=0, source=None):
         os.seteuid(uid)  # A socket belongs to whoever has made it.
         try:
             connection = socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET)
@@ -73,6 +73,8 @@ class SameUser(unittest.TestCase):
             os.seteuid(0)
         self.addCleanup(connection.close)
         connection.settimeout(60)
+        if source:
+            connection.bind((source, 0))
         connection.connect((host, self.port))
         connection.sendall(text.encode())
         return connection
@@ -110,7 +112,8 @@ class SameUser(unittest.TestCase):
     def test_a_peer_that_has_gone_is_not_taken_for_root(self):
         self.listen("127.0.0.1")
         self.send("127.0.0.1", "closed", STRANGER).close()
-        with self.send("127.0.0.1", "reset", STRANGER) as reset:
+        # On 127.0.0.1, a connection of another test may have the same port.
+        with self.send("127.0.0.1", "reset", STRANGER, source="127.0.22.1") as reset:
             reset.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
             address = reset.getsockname()
         self.send("127.0.0.1", "still listening").shutdown(socket.SHUT_WR)

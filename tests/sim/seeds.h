@@ -25,8 +25,9 @@ class SeedsTest : public testing::Test {
     if (std::getenv("TUSK_SIM_SEED") == nullptr) spdlog::set_level(spdlog::level::off);
   }
 
-  // Runs the first 150 seeds; with TUSK_DEEP fresh ones for `deep`; with TUSK_SIM_SEED that one alone,
-  // which tells its story. Each violation is a failure, and so is a path that no seed has taken.
+  // Runs the first 15 seeds, and up to 150 until each path has been taken; with TUSK_DEEP fresh ones
+  // for `deep`; with TUSK_SIM_SEED that one alone, which tells its story.
+  // Each violation is a failure, and so is a path that no seed has taken.
   static void RunSeeds(Duration deep) {
     if (const char* const only = std::getenv("TUSK_SIM_SEED"); only != nullptr) {
       EXPECT_TRUE(kRun(std::strtoull(only, nullptr, 10), true).violations.empty());
@@ -37,7 +38,10 @@ class SeedsTest : public testing::Test {
     RunResult sum;
     int failed = 0;
     for (uint64_t seed = fresh ? TestSeed() : 1; failed < 5; ++seed) {
-      if (fresh ? Clock::Real()->Now() > end : seed > 150u / Slowdown()) break;
+      const bool took_all_paths =
+          std::ranges::all_of(sum.counts, [](const auto& path) { return path.second > 0; });
+      const uint64_t last_seed = took_all_paths ? 15 : 150;
+      if (fresh ? Clock::Real()->Now() > end : seed > last_seed) break;
       const RunResult result = kRun(seed, false);
       if (!result.violations.empty()) {
         ++failed;

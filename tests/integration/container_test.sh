@@ -1,0 +1,58 @@
+#!/usr/bin/env bash
+# The Dockerfile's image, built and run by buildah over a bare Debian 13. From outside the container, the cluster's
+# files come through one port and the notebook wants its token. A second container finds the first one's data.
+# TIMEOUT: 240 s
+. "$(dirname "$0")/../lib/cluster.sh"
+. "$(dirname "$0")/../lib/packages.sh"
+needs_deep_and_root
+command -v buildah >/dev/null || skip_unless_required "buildah is not installed"
+
+export BUILDAH_ISOLATION=chroot
+buildah=(buildah --root "$scratch/images" --runroot "$scratch/run" --storage-driver vfs)
+bare_debian trixie "$scratch/base"
+base=$("${buildah[@]}" from scratch)
+quietly "${buildah[@]}" add "$base" "$scratch/base" /
+"${buildah[@]}" config --env PIP_CERT=/root/trusted.crt --env PATH=/usr/sbin:/usr/bin "$base"
+quietly "${buildah[@]}" commit --rm "$base" bare
+git clone -q "$sources" "$scratch/clone"
+quietly "${buildah[@]}" build --pull-never --build-arg BASE=localhost/bare --tag tusk "$scratch/clone"
+
+# The container has a network of its own, with an address that is not loopback.
+network=${scratch##*/}
+address=192.0.2.2
+ip netns add "$network"
+remove_network() { ip netns pids "$network" | xargs -r kill -9; ip netns delete "$network"; }
+at_finish+=(remove_network)
+ip -n "$network" link set lo up
+ip -n "$network" address add $address dev lo
+install -d -o 1000 -g 1000 "$scratch/volume"
+
+run() { nsenter --net="/run/netns/$network" "${buildah[@]}" run --volume "$scratch/volume:/data" "$container" -- "$@"; }
+get() { nsenter --net="/run/netns/$network" curl --noproxy '*' -fsSL "http://$address:$1"; }
+start_container() {
+  container=$("${buildah[@]}" from --pull-never tusk)
+  run sh -c 'echo $$ >pid; exec tini -s -- bash /usr/local/bin/start-tusk' >"$scratch/log" 2>&1 &
+  main=$!
+  (eventually 120 get 8888/api) || fail "$(cat "$scratch/log")"
+}
+stop_container() {
+  kill "$(cat "$scratch/volume/pid")"
+  wait $main || fail "$(cat "$scratch/log")"
+  expect_failure run hdfs dfs -D ipc.client.connect.max.retries=0 -ls /
+}
+
+start_container
+expect_failure get 8888/api/contents
+expect_contains "$failure" 403
+eventually 10 grep -q token= "$scratch/log"
+expect_contains "$(get "8888/api/contents?$(grep -m 1 -oE 'token=[0-9a-f]+' "$scratch/log")")" tables.ipynb
+cat >"$scratch/volume/cell.py" <<'END'
+spark.range(10).selectExpr("string(sum(id))").rdd.map(lambda row: row[0]).coalesce(1).saveAsTextFile("sum")
+END
+quietly run jupyter run --kernel=tusk cell.py
+stop_container
+
+start_container
+expect_equal "$(get '18088/daemon/namenode/webhdfs/v1/user/student/sum/part-00000?op=OPEN')" 45
+expect_failure get 9870/
+stop_container

@@ -1,0 +1,15 @@
+#!/usr/bin/env bash
+# The suites of tables pass with the lowest version of each package that requirements.py admits.
+# TIMEOUT: 120 s
+. "$(dirname "$0")/../lib/cluster.sh"
+deep || { echo "SKIPPED: it needs TUSK_DEEP=1"; exit 77; }
+here=$(cd "$(dirname "$0")" && pwd)
+
+export TUSK_SQL_PACKAGES=$scratch/oldest
+python3 -c 'import runpy, sys; print(*runpy.run_path(sys.argv[1])["PACKAGES"], sep="\n")' \
+  "$here/../../python/tusk/_tables/requirements.py" | sed 's/>=/==/; s/,<.*//' >"$scratch/oldest.txt"
+python3 -m pip install -q --only-binary :all: --target "$TUSK_SQL_PACKAGES" -r "$scratch/oldest.txt"
+
+unset TUSK_DEEP
+for suite in "$here"/../tables/{test_*,docstrings}.py; do bash "$here/../tables/run_suite.sh" "${suite##*/}"; done
+bash "$here/tables_test.sh"
