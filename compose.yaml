@@ -1,0 +1,14 @@
+# `docker compose up` starts a cluster and JupyterLab (docs/install.md).
+name: tusk
+services:
+  tusk:
+    build: .
+    # Only this computer may connect: the cluster's pages have no login.
+    ports:
+      - "127.0.0.1:8088:18088"
+      - "127.0.0.1:8888:8888"
+    volumes:
+      - data:/data
+    stop_grace_period: 1m
+volumes:
+  data:
