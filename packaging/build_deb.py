@@ -87,6 +87,8 @@ def main() -> None:
     with tempfile.TemporaryDirectory(prefix="tusk-deb-") as scratch:
         root = Path(scratch, "root")
         staged_tree.stage(root / "usr")
+        if not staged_tree.is_portable(root / "usr"):
+            raise SystemExit("tusk: the Debian package needs a build with Debian's libraries: set TUSK_TOOLCHAIN=apt")
         add_system_files(root)
         add_control_files(root, version, architecture)
         staged_tree.run("dpkg-deb", "--root-owner-group", "-Zzstd", "--build", root, package, quiet=True)

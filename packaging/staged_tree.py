@@ -26,6 +26,8 @@ class OldestSystem(NamedTuple):
 
 
 def version() -> str:
+    if sys.platform != "linux":  # This is the first thing that pip asks.
+        sys.exit(f"tusk: it runs on Linux, and this is {sys.platform}: use WSL2 or the container (docs/install.md)")
     return subprocess.check_output(["sh", ROOT / "packaging/version"], text=True).strip()
 
 
@@ -44,16 +46,20 @@ def require_room(folder: Path, megabytes: int, cure: str) -> None:
 
 
 def require_packages() -> None:
-    """Stops before anything is compiled. On systems without dpkg, CMake names what it misses."""
-    if sys.platform != "linux":
-        sys.exit(f"tusk: it runs on Linux only, and this is {sys.platform}: use a virtual machine or WSL")
-    if shutil.which("dpkg-query") is None:
-        return
-    command = ["bash", str(ROOT / "scripts/install_deps.sh"), "--build", "--dry-run"]
-    said = subprocess.run(command, stdout=subprocess.PIPE, text=True).stdout.strip()
-    if said.startswith("Missing: "):
-        missing = said.removeprefix("Missing: ")
-        sys.exit(f"tusk: the build lacks packages; as root: apt-get update && apt-get install -y {missing}")
+    """Stops before anything is compiled. It installs nothing as root, only conda's packages for one who is not."""
+    if subprocess.run(["bash", ROOT / "scripts/install_deps.sh", "--build", "--no-apt"], stdout=sys.stderr).returncode:
+        sys.exit(1)
+    use_toolchain()
+
+
+def use_toolchain() -> None:
+    script = '. "$0" && printf %s "$PATH"'
+    os.environ["PATH"] = subprocess.check_output(["bash", "-c", script, ROOT / "scripts/toolchain.sh"], text=True)
+
+
+def is_portable(prefix: Path) -> bool:
+    """A build with conda's packages bundles no libraries, and runs only where their folder is."""
+    return (prefix / "lib/tusk/lib/bundled").is_dir()
 
 
 def build() -> Path:
@@ -61,13 +67,13 @@ def build() -> Path:
     if given := os.environ.get("TUSK_BUILD_DIR"):
         if not (ROOT / given / "bin/tusk").exists():
             sys.exit(f"tusk: TUSK_BUILD_DIR={given} holds no finished build: build there first, or unset it")
+        use_toolchain()
         return ROOT / given
     require_packages()
     folder = ROOT / "build/package"
     if not folder.exists():
         require_room(ROOT, BUILD_MB, "build on another disk (pip clones into TMPDIR)")
-    # A newer compiler's new warnings must not stop an installation.
-    run("cmake", "-S", ROOT, "-B", folder, "--preset", "release", "-DTUSK_TESTS=OFF", "-DTUSK_WERROR=OFF")
+    run("cmake", "-S", ROOT, "-B", folder, "--preset", "release", "-DTUSK_TESTS=OFF")
     run("cmake", "--build", folder)
     return folder
 

@@ -44,9 +44,11 @@ class WheelHook(BuildHookInterface):
         shutil.copytree(prefix / "lib/tusk/python", importable, ignore=shutil.ignore_patterns("tusk_spark_client"))
         build_data["force_include"] = {str(package): package.name for package in importable.iterdir()}
         build_data["pure_python"] = False
+        system = "linux"
+        if staged_tree.is_portable(prefix):
+            system = f"manylinux_2_{staged_tree.oldest_system(prefix).glibc_minor}"
         # By this tag an installer refuses the wheel on an older system or another processor.
-        glibc_minor = staged_tree.oldest_system(prefix).glibc_minor
-        build_data["tag"] = f"py3-none-manylinux_2_{glibc_minor}_{platform.machine()}"
+        build_data["tag"] = f"py3-none-{system}_{platform.machine()}"
 
     def finalize(self, version: str, build_data: dict[str, Any], artifact_path: str) -> None:
         self.scratch.cleanup()

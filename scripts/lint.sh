@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# lint.sh [--install]: ruff, gofmt and shellcheck over all newer scripts, tests too; mypy over newer Python
-# sources, which are annotated (tests need not be). Files in scripts/lint_exempt.txt are older than that rule.
+# lint.sh [--install]: clang-format over all C++; ruff, gofmt and shellcheck over all newer scripts, tests too; mypy over
+# newer Python sources, which are annotated (tests need not be). Files in scripts/lint_exempt.txt are older than that rule.
 # Without --install, tools that are not here are left out, and it says so. Exit code 1: something was found.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
@@ -38,12 +38,14 @@ lint() {  # TOOL [OPTION]... -- FILE...
   shift
   [ $# -gt 0 ] || return 0
   if ! command -v "$tool" >/dev/null; then
-    echo "lint: $tool is not here, $# files are left out (scripts/lint.sh --install)"
+    echo "lint: $tool is not here, $# files are left out (.ci/run installs it)"
     return 0
   fi
   "${command[@]}" "$@" || found=1
 }
 
+mapfile -t cpp < <(git ls-files --cached --others --exclude-standard '*.h' '*.cc')
+lint clang-format-19 --dry-run -Werror -- "${cpp[@]}"
 mapfile -t python < <(newer '*.py' '^#!.*python')
 mapfile -t shell < <(newer '*.sh' '^#!.*sh$')
 mapfile -t sources < <(printf '%s\n' "${python[@]}" | grep -vE '^$|^tests/' || true)

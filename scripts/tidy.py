@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
-"""tidy.py BUILD_DIR: runs clang-tidy, with the checks of .clang-tidy, on the C++ files newer than this check.
+"""tidy.py [--all] BUILD_DIR: runs clang-tidy, with the checks of .clang-tidy, on the C++ files newer than this check.
 
 These are the files added after the commit OLDER, tests too. BUILD_DIR is a finished unity build with tests: it
 has the generated headers and each file's options. Most of clang-tidy's time goes into parsing
 headers, so the files of one target are looked at together, as the build compiles them, and so are neighboring targets.
+Without --all, files that have not changed since the commit PASSED are left out, unless the checks have changed.
 
 Exit code 1: something was found. 77: clang-tidy or the history is missing; with TUSK_REQUIRE_COMPAT=1 that is 1.
 """
@@ -20,6 +21,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 OLDER = "4dca78a"
+PASSED = "ec95bd77"  # Move this forward to any commit on which `./check --deep tidy` has passed.
 CLANG_TIDY = "clang-tidy-22"  # Earlier versions also check the system's headers, which takes several times as long.
 # The compiler has to refuse these, and those of a release stay as their authors wrote them.
 LEFT_OUT = re.compile(r"tests/out_of_tree/refused|tests/released/")
@@ -49,6 +51,13 @@ def newer_files() -> set[Path]:
     added = git("diff", "--name-only", "--find-renames", "--diff-filter=A", OLDER, "--", "*.cc", "*.h")
     untracked = git("ls-files", "--others", "--exclude-standard", "*.cc", "*.h")
     return {ROOT / name for name in set(added + untracked) - older_names() if not LEFT_OUT.match(name)}
+
+
+def unchanged_files() -> set[Path]:
+    changed = set(git("diff", "--name-only", PASSED))
+    if ".clang-tidy" in changed:
+        return set()
+    return {ROOT / name for name in git("ls-tree", "-r", "--name-only", PASSED) if name not in changed}
 
 
 def batches(build: Path, files: set[Path]) -> list[Batch]:
@@ -112,20 +121,22 @@ def joint_findings(group: list[Batch]) -> str:
 
 
 def skip(reason: str) -> int:
-    print(f"tidy: {reason}")
+    print(f"SKIPPED: {reason}")
     return 1 if os.environ.get("TUSK_REQUIRE_COMPAT") == "1" else 77
 
 
 def main() -> int:
-    if len(sys.argv) != 2:
+    if len(sys.argv) < 2 or sys.argv[1:-1] not in ([], ["--all"]):
         sys.exit(__doc__)
     if shutil.which(CLANG_TIDY) is None:
         return skip(f"{CLANG_TIDY} is not installed: apt-get install {CLANG_TIDY}")
     try:
         files = newer_files()
+        if "--all" not in sys.argv:
+            files -= unchanged_files()
     except (subprocess.CalledProcessError, FileNotFoundError):
         return skip(f"this tree has no commit {OLDER}, so it cannot tell new files from old: git fetch --unshallow")
-    said = [joint_findings(group) for group in neighbors(batches(Path(sys.argv[1]).resolve(), files))]
+    said = [joint_findings(group) for group in neighbors(batches(Path(sys.argv[-1]).resolve(), files))]
     print("".join(said) + f"tidy: {len(files)} files in {len(said)} groups")
     return 1 if any(said) else 0
 
