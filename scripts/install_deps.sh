@@ -116,7 +116,7 @@ install_with_conda() {
     "(https://conda-forge.org/download), and run this again${missing[*]:+; or as root: $apt_command}"
   echo "Installing environment.yml with ${conda##*/} into $toolchain (2 GB). It prints nothing for some minutes."
   rm -rf "$toolchain"  # An interrupted installation cannot be continued.
-  if ! said=$(CONDA_ALWAYS_YES=true MAMBA_ALWAYS_YES=true "$conda" env create -q -p "$toolchain" -f environment.yml 2>&1); then
+  if ! said=$(CONDA_ALWAYS_YES=true MAMBA_ALWAYS_YES=true "$conda" env create -p "$toolchain" -f environment.yml 2>&1); then
     tail -n 20 <<<"$said" >&2
     die "${conda##*/} could not install environment.yml: the lines above say why"
   fi

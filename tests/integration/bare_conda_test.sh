@@ -9,11 +9,13 @@ micromamba=$(command -v micromamba) || skip_unless_required "micromamba is not i
 
 root=$scratch/system
 bare_debian bookworm "$root"
-inside 'useradd --create-home student; cp trusted.crt /etc; rm -rf /var/lib/apt/lists'
+inside 'useradd --create-home student; rm -rf /var/lib/apt/lists'
+certificates=/etc/ssl/certs/ca-certificates.crt  # Whoever could download micromamba has them.
+install -D -m 644 $certificates "$root$certificates"
 git clone -q --no-hardlinks "$sources" "$root/home/student/clone"
 inside 'chown -R student: /home/student'
 as_student() {  # LINES OF SHELL
-  printf '%s\n' 'export PIP_CERT=/etc/trusted.crt CONDA_SSL_VERIFY=/etc/trusted.crt' "$1" >"$root/steps.sh"
+  printf '%s\n' "export PIP_CERT=$certificates" "$1" >"$root/steps.sh"
   inside 'su - student -c "bash -e /steps.sh"'
 }
 
