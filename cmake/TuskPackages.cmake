@@ -14,6 +14,7 @@ find_package(spdlog CONFIG REQUIRED)
 find_package(pugixml CONFIG REQUIRED)
 find_package(leveldb CONFIG REQUIRED)
 find_package(ZLIB REQUIRED)
+find_package(Iconv REQUIRED)  # It is part of glibc, but conda-forge's header names a library of its own.
 if(TUSK_TESTS)
   find_package(GTest REQUIRED)
   include(GoogleTest)

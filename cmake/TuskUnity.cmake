@@ -14,8 +14,8 @@ endif()
 # names are aliases of it. Each unit costs the compiler seconds before its first line. But a program that needs
 # any of them links all that they need, so only libraries that go into the same programs belong together.
 #
-# Code that runs for each record, packet or inode is compiled with -O2, the default.
-# WARM: -O1, for code that runs for each call. It compiles in about three quarters of the time.
+# Code that runs for each record or inode is compiled with -O2, the default.
+# WARM: -O1, for code that runs for each call or packet. It compiles in about three quarters of the time.
 # COLD: -Og, for code in which little time is spent. It compiles in little more than half.
 # `bench/run --against build/dev` shows what they cost at run time.
 function(tusk_unit name)
@@ -97,6 +97,7 @@ tusk_unit(unit_cluster_commands COLD cli_cluster cli_doctor cli_chaos cli_worker
 tusk_unit(unit_job_commands COLD cli_job cli_yarn cli_bench cli_bench_report)
 
 # Test programs are merged in the same way. Those of one unit must have the same label and time limit.
+# Beware of a helper in one test that hides a function which another test calls.
 tusk_units(COLD common_testing test_model tests_local_engine replica_check)
 tusk_unit(common_system_tests common_base_test common_concurrent_test common_fault_test common_process_test
           common_daemon_test common_testing_test common_io_test common_archive_test common_kv_test common_hosts_test

@@ -103,12 +103,11 @@ std::string ProblemOf(const RpcRequestHeaderProto& header) {
 
 // An IPv4 client of a socket that listens on :: shows itself by its IPv4 address.
 std::string AddressText(const boost::asio::ip::address& address) {
-  boost::system::error_code ignored;
   if (address.is_v6() && address.to_v6().is_v4_mapped()) {
     return boost::asio::ip::make_address_v4(boost::asio::ip::v4_mapped, address.to_v6())
-        .to_string(ignored);
+        .to_string();
   }
-  return address.to_string(ignored);
+  return address.to_string();
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include <filesystem>
 
 #define XXH_INLINE_ALL
+#define XXH_NO_INLINE_HINTS 1  // With -Og, g++ cannot inline what xxHash would force it to.
 #include <xxhash.h>
 
 #include "common/base/installation.h"
