@@ -2,7 +2,7 @@ tusk_library(common_archive SRCS archive_reader.cc unpack.cc DEPS common_base)
 tusk_test(common_archive_test SRCS unpack_test.cc DEPS common_archive common_process common_testing LABELS unit)
 if(TUSK_CONDA_PREFIX)  # conda-forge has only shared libraries.
   tusk_import_library(shared_archive archive.h archive)
-  target_link_libraries(common_archive PUBLIC shared_archive)
+  target_link_libraries(common_archive PUBLIC shared_archive ZLIB::ZLIB)
   return()
 endif()
 

@@ -304,6 +304,8 @@ class ListenerImpl final : public WireListener, private grpc::CallbackGenericSer
   void Adopt(int fd) override {
     grpc::experimental::ExternalConnectionAcceptor::NewConnectionParameters connection;
     connection.fd = fd;
+    // Newer versions of gRPC refuse a connection without this, though it only labels its origin.
+    connection.listener_fd = fd;
     adopter_->HandleNewConnection(&connection);
   }
 

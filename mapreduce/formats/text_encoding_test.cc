@@ -72,9 +72,11 @@ TEST(EncodeTextTest, ALineEndComesWithoutWhatBeginsAText) {
 }
 
 TEST(DecodedSourceTest, IsNeededForShiftsAndForDelimitersThatMayBeHalfACharacter) {
-  for (const char* encoding : {"ISO-2022-JP", "ISO-2022-KR", "ISO-2022-CN", "UTF-7", "IBM930"}) {
+  for (const char* encoding : {"ISO-2022-JP", "ISO-2022-KR", "ISO-2022-CN", "UTF-7"}) {
     EXPECT_TRUE(MustDecodeBeforeCutting(encoding, "")) << encoding;
   }
+  // conda-forge's libiconv lacks this one, and then its name is refused.
+  EXPECT_EQ(MustDecodeBeforeCutting("IBM930", ""), CheckEncodingName("IBM930").ok());
   for (const char* encoding : {"UTF-8", "BYTES", "CP1252", "CP1255", "UTF-16LE"}) {
     EXPECT_FALSE(MustDecodeBeforeCutting(encoding, "|")) << encoding;
   }

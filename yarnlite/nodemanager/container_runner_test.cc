@@ -186,10 +186,9 @@ TEST_F(ContainerRunnerTest, TheCommandDiesWithItsLauncher) {
 }
 
 TEST_F(ContainerRunnerTest, MemoryOfAllDescendantsIsCounted) {
-  const int launcher =
-      Start(1,
-            "setsid /usr/bin/env python3 -c 'import time; x = bytearray(64 << 20); "
-            "print(1, flush=True); time.sleep(1000)' & wait");
+  const int launcher = Start(1, "export PATH='" + std::string(std::getenv("PATH")) +
+                                    "'; setsid python3 -c 'import time; x = bytearray(64 << 20); "
+                                    "print(1, flush=True); time.sleep(1000)' & wait");
   ASSERT_EQ(PrintedPids(1).size(), 1u);
   const auto processes = MemoryBelow(launcher);
   EXPECT_GE(processes.size(), 2u);

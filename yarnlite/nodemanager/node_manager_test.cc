@@ -89,7 +89,7 @@ class NodeManagerTest : public testing::Test {
     options.capability = {4096, 4};
     options.local_dirs = {local_};
     options.log_dirs = {dir_.File("logs")};
-    options.inherited = {{"PATH", "/usr/bin:/bin"}};
+    options.inherited = {{"PATH", std::getenv("PATH")}};
     options.restart_grace = seconds(60);
     options.boot_id = boot_id_;
     return options;
