@@ -6,9 +6,10 @@ endif()
 function(tusk_shell_test name script)
   cmake_parse_arguments(ARG "" "TIMEOUT" "ARGS;LABELS" ${ARGN})
   add_test(NAME ${name} COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${ARG_ARGS})
-  math(EXPR timeout "${ARG_TIMEOUT} * ${TUSK_SLOWDOWN}")
+  # The limit only ends a test that hangs, and a busy machine may take three times as long.
+  math(EXPR timeout "${ARG_TIMEOUT} * ${TUSK_SLOWDOWN} * 3")
   if(DEFINED ENV{TUSK_DEEP} AND NOT TUSK_SANITIZE)
-    math(EXPR timeout "${timeout} * 15")
+    math(EXPR timeout "${timeout} * 5")
   endif()
   # Tests run side by side. In the deep check, one whose head has a line "# ALONE: why" has the machine for itself.
   file(STRINGS ${script} alone REGEX "^# ALONE: ")

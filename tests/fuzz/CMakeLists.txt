@@ -15,6 +15,8 @@ function(tusk_fuzzer name)
     list(JOIN shared_headers "\n" shared_headers)
     configure_file(replay_seeds.cc.in ${name}_seeds.cc @ONLY)
     tusk_test(${program} SRCS ${CMAKE_CURRENT_BINARY_DIR}/${name}_seeds.cc ${ARG_SRCS} DEPS ${ARG_DEPS} LABELS unit)
+    # As in a unity build, g++ takes the included source for a header.
+    target_compile_options(${program} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
     return()
   endif()
   add_executable(fuzz_${name} ${name}_fuzz.cc ${ARG_SRCS})
