@@ -31,6 +31,7 @@ run() { nsenter --net="/run/netns/$network" "${buildah[@]}" run --volume "$scrat
 get() { nsenter --net="/run/netns/$network" curl --noproxy '*' -fsSL "http://$address:$1"; }
 start_container() {
   container=$("${buildah[@]}" from --pull-never tusk)
+  "${buildah[@]}" config --volume /data- "$container"  # buildah would prefer a volume of its own to ours.
   run sh -c 'echo $$ >pid; exec tini -s -- bash /usr/local/bin/start-tusk' >"$scratch/log" 2>&1 &
   main=$!
   (eventually 120 get 8888/api) || fail "$(cat "$scratch/log")"
@@ -46,13 +47,14 @@ expect_failure get 8888/api/contents
 expect_contains "$failure" 403
 eventually 10 grep -q token= "$scratch/log"
 expect_contains "$(get "8888/api/contents?$(grep -m 1 -oE 'token=[0-9a-f]+' "$scratch/log")")" tables.ipynb
-cat >"$scratch/volume/cell.py" <<'END'
-spark.range(10).selectExpr("string(sum(id))").rdd.map(lambda row: row[0]).coalesce(1).saveAsTextFile("sum")
-END
-quietly run jupyter run --kernel=tusk cell.py
+cell='spark.sql("SELECT sum(id) FROM range(10)").write.csv("sum")
+!hdfs dfs -mv sum/part-* result'
+run python3 -c 'import sys, nbformat
+nbformat.write(nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell(sys.argv[1])]), "sum.ipynb")' "$cell"
+quietly run jupyter execute --kernel_name=tusk sum.ipynb
 stop_container
 
 start_container
-expect_equal "$(get '18088/daemon/namenode/webhdfs/v1/user/student/sum/part-00000?op=OPEN')" 45
+expect_equal "$(get '18088/daemon/namenode/webhdfs/v1/user/student/result?op=OPEN')" 45
 expect_failure get 9870/
 stop_container
