@@ -258,6 +258,18 @@ TEST_F(SchedulerTest, AContainerThatTakesTooMuchMemoryIsKilled) {
   EXPECT_THAT(status.diagnostics, HasSubstr("of 64.0 MB physical memory used. Killing container."));
 }
 
+TEST_F(SchedulerTest, AContainerStartsOnANodeThatIsStillSavingItsKeys) {
+  cluster_.StartResourceManager();
+  ::setenv("TUSK_FAULTS", "nodemanager.before_save_node=delay:500ms", 1);
+  cluster_.StartNodeManager();
+  ::unsetenv("TUSK_FAULTS");
+  ASSERT_TRUE(cluster_.WaitForNodes(1));
+  BecomeMaster();
+  const GrantedContainer granted = Grant({.resource = {64, 1}});
+  ASSERT_OK(Launch(granted, "exit 7"));
+  EXPECT_EQ(WaitForEnd(granted.container.id).exit_status, 7);
+}
+
 TEST_F(SchedulerTest, MoreThanAnyNodeHasIsRefused) {
   StartCluster(1);
   BecomeMaster();

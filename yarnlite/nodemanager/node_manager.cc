@@ -250,11 +250,13 @@ NodeRegistration NodeManager::Registration() const {
 
 void NodeManager::Accepted(const NodeAccepted& accepted) {
   SaveNode(accepted);
-  nm_secrets_.Add(accepted.nm_token_key);
-  container_secrets_.Add(accepted.container_key);
   std::set<ApplicationId> foreign;
   {
     MutexLock lock(mu_);
+    // Under the lock, so that a container which the new keys admit is not taken for an old one.
+    container_secrets_.Add(accepted.container_key);
+    nm_secrets_.Add(accepted.nm_token_key);
+    has_keys_.NotifyAll();
     if (resource_manager_ == accepted.resource_manager) return;
     resource_manager_ = accepted.resource_manager;
     for (auto& [id, record] : containers_) {
@@ -271,6 +273,13 @@ void NodeManager::Accepted(const NodeAccepted& accepted) {
              foreign.size());
   }
   for (const ApplicationId& application : foreign) EndApplication(application);
+}
+
+void NodeManager::WaitForKeys(Duration limit) const {
+  MutexLock lock(mu_);
+  while (!nm_secrets_.Current()) {
+    if (!has_keys_.WaitFor(mu_, limit)) return;
+  }
 }
 
 void NodeManager::Obey(const NodeCommand& command) {

@@ -107,6 +107,8 @@ class NodeManager {
   // Kills all and waits until they have ended, at most `limit`.
   void Stop(Duration limit) EXCLUDES(mu_);
 
+  // Returns at once, unless no ResourceManager has ever accepted this node.
+  void WaitForKeys(Duration limit) const EXCLUDES(mu_);
   const TokenSecrets& nm_secrets() const { return nm_secrets_; }
   const NodeManagerOptions& options() const { return options_; }
   int running() const EXCLUDES(mu_);
@@ -181,6 +183,7 @@ class NodeManager {
 
   mutable Mutex mu_;
   CondVar all_done_;
+  mutable CondVar has_keys_;
   int64_t incarnation_ GUARDED_BY(mu_);
   bool node_saved_ GUARDED_BY(mu_) = false;
   int64_t resource_manager_ GUARDED_BY(mu_) = 0;

@@ -2,11 +2,14 @@
 #include <utility>
 
 #include "common/base/log.h"
+#include "common/fault/fault_point.h"
 #include "yarnlite/nodemanager/logs.h"
 #include "yarnlite/nodemanager/node_manager.h"
 
 namespace tusk::yarnlite {
 namespace {
+
+FAULT_POINT(kBeforeSaveNode, "nodemanager.before_save_node");
 
 void DiscardContainer(const ContainerId& id, const std::string& state_dir, const Cgroups& cgroups) {
   ContainerRunner::KillUnadopted(state_dir);
@@ -34,6 +37,7 @@ void NodeManager::SaveNode(const NodeAccepted& accepted) {
       nm_secrets_.Current() == accepted.nm_token_key) {
     return;
   }
+  IgnoreError(kBeforeSaveNode.Hit(), "tests only delay here");
   const Status saved =
       store_->SaveNode({Identity(), incarnation, accepted.resource_manager, accepted.container_key,
                         accepted.nm_token_key, clock_->WallMillis()});

@@ -108,6 +108,9 @@ RpcProtocol MakeContainerManagementProtocol(NodeManager* core) {
 
 TokenVerifier MakeNmVerifier(const NodeManager* core) {
   return [core](std::string_view identifier) -> StatusOr<TokenIdentity> {
+    // The ResourceManager grants containers here while the keys are still on their way to our disk,
+    // and a master that is refused gives up. Until they arrive, this thread can serve nobody else.
+    core->WaitForKeys(std::chrono::seconds(5));
     ASSIGN_OR_RETURN(auto verified,
                      VerifyNmIdentifier(core->nm_secrets(), core->options().id, identifier));
     return TokenIdentity{verified.attempt.ToString(), std::move(verified.password)};
