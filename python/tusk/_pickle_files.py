@@ -71,6 +71,32 @@ def _named_tuple(name: str, fields: list[str], values: tuple) -> tuple:
     return _named_tuple_class(name, tuple(fields))(*values)
 
 
+def _is_generated(method: Any) -> bool:
+    """Tells a method that `namedtuple` has made from one that the program has put in its place."""
+    function = getattr(method, "__func__", method)
+    if not isinstance(function, FunctionType):
+        return False
+    module = function.__globals__.get("__name__", "")
+    return module == "collections" or module.startswith("namedtuple_")
+
+
+@functools.lru_cache  # Each batch of a file holds the class again.
+def _rebuilt(named_tuple: type, fields: tuple[str, ...]) -> Any:
+    return collections.namedtuple(named_tuple.__name__, fields, rename=True)
+
+
+def _set_class_state(target: type, state: tuple[dict, dict]) -> type:
+    """A pickled class has the bytecode of its writer's Python. A named tuple gets this Python's methods instead."""
+    attributes, slots = state
+    if target.__bases__ == (tuple,) and "_fields" in attributes and _is_generated(attributes.get("__new__")):
+        model = _rebuilt(target, attributes["_fields"])
+        model.__new__.__defaults__ = attributes["__new__"].__func__.__defaults__
+        for name, method in vars(model).items():
+            if _is_generated(attributes.get(name)):
+                attributes[name] = method
+    return tusk_cloudpickle.cloudpickle._class_setstate(target, (attributes, slots))
+
+
 def _resolve_name(name: str) -> Any:
     module, colon, rest = name.partition(":")
     ours = _find(module, rest) if colon else None
@@ -90,6 +116,8 @@ def _find(module: str, name: str) -> Any:
         return _REPLACED[module, name]
     # Files that earlier releases of Tusk wrote have the plain name.
     if module.removeprefix("pyspark.").partition(".")[0] == "cloudpickle":
+        if name == "_class_setstate":
+            return _set_class_state
         return getattr(tusk_cloudpickle.cloudpickle, name, None)
     if module not in OUR_MODULES:
         return None

@@ -19,7 +19,7 @@ from operator import add
 
 from session import DEEP, ON_CLUSTER, WithContext, alive, eventually
 from tusk import BarrierTaskContext, InheritableThread, SparkFiles, StorageLevel, TaskContext
-from tusk._pickle_files import loads_from_file
+from tusk._pickle_files import dumps_for_file, loads_from_file
 from tusk._worker.task import current_task
 from tusk.errors import PythonException, SparkException
 from tusk.sql import Row
@@ -214,6 +214,19 @@ class Features(WithContext):
         with open(f"{self.folder}/out/part-00000", "rb") as file:
             self.assertNotIn(b"tusk", file.read().replace(__file__.encode(), b""))
         self.assertEqual(self.sc.pickleFile(f"file://{self.folder}/out").values().flatMap(iter).collect(), records)
+
+    def test_a_stored_named_tuple_does_not_run_its_writers_bytecode(self):
+        class Point(typing.NamedTuple):
+            x: int
+            y: int = 5
+
+            def __repr__(self):
+                return f"<{self.x} {self.y}>"
+
+        record = Point(1)
+        Point.__new__.__code__ = (lambda *_: 1 / 0).__code__  # Another version's bytecode may do anything.
+        (loaded,) = loads_from_file(dumps_for_file([record]))
+        self.assertEqual(repr([loaded, type(loaded)(2), loaded._replace(y=0)]), "[<1 5>, <2 5>, <1 0>]")
 
     def test_pickles_of_earlier_releases_and_of_spark_load(self):
         for module in ("cloudpickle.cloudpickle_fast", "cloudpickle.cloudpickle", "pyspark.cloudpickle.cloudpickle"):
