@@ -28,7 +28,9 @@ SETTINGS = {"spark.sql.session.timeZone": ZONE}
 
 def plain(table):
     """Gives rows that JSON can hold and that compare exactly."""
-    return [repr(row) for row in zip(*(column.to_pylist() for column in table.columns))] or table.num_rows
+    rows = zip(*(column.to_pylist() for column in table.columns))
+    # Older versions of pyarrow take their time zones from pytz.
+    return [repr(row).replace("tzinfo=<UTC>", "tzinfo=zoneinfo.ZoneInfo(key='UTC')") for row in rows] or table.num_rows
 
 
 def failure(error):
@@ -307,6 +309,8 @@ class FormatsTest(unittest.TestCase):
             ("csv", {"multiLine": "true", "inferSchema": "true"}),
             ("json", {"multiLine": "true", "compression": "gzip"}),
         ]:
+            if name == "orc" and pa.cpp_version_info.major < 22:
+                continue  # Its reader may crash, as docs/install.md says.
             format = self.format(name, options)
             path = self.write(format, schema, table)
             for _ in range(25):
