@@ -153,7 +153,10 @@ def patched(result: pa.Array, mask: pa.Array, source: pa.Array, function: Callab
 
 def only(array: pa.Array, mask: pa.Array) -> pa.Array:
     """Returns nulls where `mask` is not true."""
-    return array if mask.true_count == len(array) - array.null_count == len(mask) else pc.if_else(mask, array, None)
+    if mask.true_count == len(array) - array.null_count == len(mask):
+        return array
+    # Given a null scalar, older versions of Arrow take the wrong bytes from a slice of strings.
+    return pc.if_else(mask, array, pa.nulls(len(array), array.type) if array.offset else None)
 
 
 def concatenated(*parts: Any) -> pa.Array:
