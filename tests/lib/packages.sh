@@ -49,12 +49,13 @@ bare_debian() {  # SUITE FOLDER
 }
 
 # Runs a line of shell in the bare Debian $root. Its mounts and processes end with it. With own_network=1 it has only
-# a loopback device of its own.
+# a loopback device of its own. The added `exit` keeps bash as process 1, which must reap orphans: it would otherwise
+# replace itself with the last command.
 inside() {
   unshare --mount --pid ${own_network:+--net} --fork --kill-child sh -ec '[ -z "$2" ] || ip link set lo up
     mount -t proc proc "$0/proc"; mount --rbind /dev "$0/dev"; mount -t sysfs sys "$0/sys"
     exec chroot "$0" env -i -C /root HOME=/root PATH=/root/lab/bin:/usr/sbin:/usr/bin DEBIAN_FRONTEND=noninteractive \
-      PIP_CERT=/root/trusted.crt bash -ec "$1"' "$root" "$1" "${own_network:-}"
+      PIP_CERT=/root/trusted.crt bash -ec "$1"' "$root" "$1"$'\nexit' "${own_network:-}"
 }
 
 # Runs the README's two commands in a clone of the last commit, on a bare system.
