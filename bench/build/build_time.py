@@ -22,7 +22,7 @@ def measure(bench: Bench) -> list[Row]:
     last, before = bench.turns(lambda: build(bench, "HEAD"), reference, rounds=1)
     return [
         Row("the build of `./demo`, processor time", each("processor", last), "s", each("processor", before),
-            f"commit `{older}`", ratio_at_most=0.75),
+            f"commit `{older}`", ratio_at_most=0.75 if older else None),
         Row("its wall time", each("wall", last), "s", each("wall", before), f"commit `{older}`", at_most=360),
     ]
 
