@@ -22,6 +22,36 @@ function(tusk_shell_test name script)
                        ENVIRONMENT "TUSK_BIN=${PROJECT_BINARY_DIR}/bin;TUSK_SLOWDOWN=${TUSK_SLOWDOWN}")
 endfunction()
 
+# Each NAME_test.sh of the current folder becomes the test PREFIX.NAME; its head says how long it may take.
+function(tusk_shell_tests prefix label)
+  file(GLOB scripts CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *_test.sh)
+  foreach(script ${scripts})
+    file(STRINGS ${script} limit REGEX "^# TIMEOUT: [0-9]+ s$")
+    if(NOT limit MATCHES "[0-9]+")
+      message(FATAL_ERROR "tests/${prefix}/${script}: its head lacks a line such as '# TIMEOUT: 120 s'")
+    endif()
+    set(limit ${CMAKE_MATCH_0})
+    string(REPLACE "_test.sh" "" name ${script})
+    tusk_shell_test(${prefix}.${name} ${script} LABELS ${label} TIMEOUT ${limit})
+  endforeach()
+endfunction()
+
+# Each test_NAME.py of the current folder becomes the test PREFIX.NAME. With TUSK_DEEP it also runs on each of PATHS.
+function(tusk_python_suites prefix label)
+  cmake_parse_arguments(ARG "" "" "PATHS" ${ARGN})
+  file(GLOB suites CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} test_*.py)
+  foreach(suite ${suites})
+    string(REGEX REPLACE "^test_|[.]py$" "" name ${suite})
+    tusk_shell_test(${prefix}.${name} run_suite.sh ARGS ${suite} LABELS ${label} TIMEOUT 600)
+    if(DEFINED ENV{TUSK_DEEP})
+      foreach(path ${ARG_PATHS})
+        tusk_shell_test(${prefix}.${name}.${path} run_suite.sh ARGS ${suite} LABELS paths TIMEOUT 600)
+        set_property(TEST ${prefix}.${name}.${path} APPEND PROPERTY ENVIRONMENT TUSK_TABLES_PATH=${path})
+      endforeach()
+    endif()
+  endforeach()
+endfunction()
+
 # clang-tidy needs the generated headers, and fills the time for which the tests on real processes wait.
 if(TUSK_UNITY AND NOT TUSK_SANITIZE)
   add_test(NAME lint.clang_tidy COMMAND python3 ${PROJECT_SOURCE_DIR}/scripts/tidy.py ${PROJECT_BINARY_DIR})
@@ -45,4 +75,4 @@ foreach(library datanode_link namenode_blocks namenode_edits namenode_ha journal
   list(APPEND planted_libraries planted_${library})
 endforeach()
 
-tusk_folders(engine model sim durability integration tables ml compat shell fuzz)
+tusk_folders(engine model sim durability integration tables ml connectors streams compat shell fuzz)

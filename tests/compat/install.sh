@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Fetches what the compatibility tests drive: Hadoop's Java client, its NameNode, DataNode and MapReduce (Maven),
 # hdfs-native and PySpark (PyPI), Prometheus (Debian), and builds the judge of histories (Go). Nothing of them enters the tree. Idempotent; says what it does.
-#   install.sh hbase|airflow   fetches only that. The deep test that needs it does so itself.
+#   install.sh hbase|airflow|connectors   fetches only that. The deep test that needs it does so itself.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 cache=${TUSK_COMPAT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/tusk-compat}
@@ -21,17 +21,21 @@ if [ ${#missing[@]} -gt 0 ]; then
   DEBIAN_FRONTEND=noninteractive $sudo apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
 fi
 
+copy_jars() {  # FOLDER [ARTIFACT...]
+  local artifact
+  # This version of the plugin takes a jar without reading its POM and that POM's parents.
+  for artifact in "${@:2}"; do
+    mvn -q -B org.apache.maven.plugins:maven-dependency-plugin:2.8:copy -Dartifact="$artifact" -DoutputDirectory="$1"
+  done
+}
 fetch_jars() {  # WHAT POM FOLDER [ARTIFACT...]: the jars a POM asks for with all they need, and single jars
-  local folder=$cache/$3 artifact
+  local folder=$cache/$3
   if cmp -s "$2" "$folder/complete"; then return; fi
   echo "fetching $1"
   rm -rf "$folder"
   mvn -q -B -f "$2" org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies \
     -DincludeScope=runtime -DoutputDirectory="$folder"
-  # This version of the plugin takes a jar without reading its POM and that POM's parents.
-  for artifact in "${@:4}"; do
-    mvn -q -B org.apache.maven.plugins:maven-dependency-plugin:2.8:copy -Dartifact="$artifact" -DoutputDirectory="$folder"
-  done
+  copy_jars "$folder" "${@:4}"
   cp "$2" "$folder/complete"
 }
 fetch_packages() {  # WHAT REQUIREMENTS FOLDER [OPTION OF PIP...]: a virtual environment with them
@@ -42,12 +46,31 @@ fetch_packages() {  # WHAT REQUIREMENTS FOLDER [OPTION OF PIP...]: a virtual env
   "$folder/bin/pip" install -q --disable-pip-version-check -r "$2" "${@:4}"
   cp "$2" "$folder/requirements.txt"
 }
+fetch_programs() {  # WHAT FOLDER PACKAGE...: conda-forge's builds, which start no service
+  local folder=$cache/$2
+  if [ "$(cat "$folder/complete" 2>/dev/null)" = "${*:3}" ]; then return; fi
+  command -v micromamba >/dev/null || { echo "install.sh: to fetch $1, put micromamba on the PATH" >&2; exit 1; }
+  echo "fetching $1"
+  rm -rf "$folder"
+  micromamba create -y -q -p "$folder" -c conda-forge "${@:3}"
+  echo "${*:3}" >"$folder/complete"
+}
+fetch_spark_connectors() {
+  local list=$here/../connectors/spark_jars.txt folder=$cache/spark-connectors artifacts
+  if cmp -s "$list" "$folder/complete"; then return; fi
+  echo "fetching Spark's connectors (700 MB)"
+  rm -rf "$folder"
+  mapfile -t artifacts <"$list"
+  copy_jars "$folder" "${artifacts[@]}"
+  cp "$list" "$folder/complete"
+}
 
 case ${1:-} in
   "") ;;
   hbase) fetch_jars HBase "$here/hbase/pom.xml" hbase; exit ;;
   airflow) fetch_packages Airflow "$here/airflow/requirements.txt" airflow --no-deps; exit ;;
-  *) echo "usage: install.sh [hbase|airflow]" >&2; exit 2 ;;
+  connectors) fetch_spark_connectors; exit ;;
+  *) echo "usage: install.sh [hbase|airflow|connectors]" >&2; exit 2 ;;
 esac
 fetch_jars "Hadoop's Java client" "$here/pom.xml" hadoop
 fetch_jars "Hadoop's NameNode and DataNode" "$here/server/pom.xml" server
@@ -69,3 +92,5 @@ if ! cmp -s "$here/judge/main.go" "$cache/judge.go"; then
   (cd "$here/judge" && go build -buildvcs=false -o "$cache/judge" .)
   cp "$here/judge/main.go" "$cache/judge.go"
 fi
+fetch_jars "Kafka's broker" "$here/../connectors/kafka_broker/pom.xml" kafka
+fetch_programs "PostgreSQL, MySQL, SeaweedFS and rclone" servers postgresql=18 mysql-server=9 seaweedfs=4.18 rclone=1

@@ -1,14 +1,4 @@
-# Each NAME_test.sh here is the test integration.NAME; its head says how long it may take.
-file(GLOB scripts CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *_test.sh)
-foreach(script ${scripts})
-  file(STRINGS ${script} limit REGEX "^# TIMEOUT: [0-9]+ s$")
-  if(NOT limit MATCHES "[0-9]+")
-    message(FATAL_ERROR "tests/integration/${script}: its head lacks a line such as '# TIMEOUT: 120 s'")
-  endif()
-  set(limit ${CMAKE_MATCH_0})
-  string(REPLACE "_test.sh" "" name ${script})
-  tusk_shell_test(integration.${name} ${script} LABELS integration TIMEOUT ${limit})
-endforeach()
+tusk_shell_tests(integration integration)
 
 tusk_program(namespace_load SRCS namespace_load.cc DEPS test_model client common_config common_testing)
 set_target_properties(namespace_load PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)

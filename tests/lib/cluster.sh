@@ -9,8 +9,8 @@
 # with a sanitizer. Limits of time grow with it; figures are judged only where it is 1 (compares_figures).
 set -euo pipefail
 : "${TUSK_BIN:?set TUSK_BIN to the folder of the programs}"
-# In CI, tests get only the programs of a bare system (scripts/bare_path.py). Stock clients need more.
-if [[ -n ${TUSK_BARE_PATH:-} && $0 != *compat/* ]]; then PATH=$TUSK_BARE_PATH; fi
+# In CI, tests get only the programs of a bare system (scripts/bare_path.py). Stock clients and servers need more.
+if [[ -n ${TUSK_BARE_PATH:-} && $0 != *compat/* && $0 != *connectors/* ]]; then PATH=$TUSK_BARE_PATH; fi
 PATH=$TUSK_BIN:$PATH
 slowdown=${TUSK_SLOWDOWN:-1}
 scratch=$(mktemp -d "${TMPDIR:-/tmp}/tusk-it-XXXXXX")

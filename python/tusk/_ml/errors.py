@@ -28,5 +28,5 @@ def no_rows() -> Exception:
 
 @functools.cache
 def require_packages() -> None:
-    if problem := requirements.problem(for_ml=True):
+    if problem := requirements.problem("scipy"):
         raise PySparkRuntimeError(problem)

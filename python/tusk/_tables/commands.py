@@ -7,6 +7,7 @@ from typing import Any
 
 from pyspark.sql import types as T
 
+from tusk._tables import connectors
 from tusk._tables.catalog import saving
 from tusk._tables.catalog.assignments import Assignment
 from tusk._tables.catalog.store import as_statement_failure
@@ -86,6 +87,9 @@ class _Writer:
         if format.lower() == "noop":
             for _ in session.executor.batches(self._frame.node, self._frame.columns, drops_rows=True):
                 pass
+            return
+        if connector := connectors.find(format):
+            connector.write(session, self._frame, self._options, self._mode)
             return
         if not self._path:
             raise error("IllegalArgumentException", "", f"'path' is not specified for the format {format}.")

@@ -32,6 +32,8 @@ from tusk.errors import SparkException
 if TYPE_CHECKING:
     from pyspark.sql import Column, DataFrame, SparkSession
 
+    from tusk._tables.analysis.frames import Frame
+
 # For each kind of Connect message that tables do not answer themselves, the function that does. It takes the
 # SparkSession and the message, and returns a DataFrame for a relation, or the result of a command.
 HANDLERS = {
@@ -195,16 +197,22 @@ def _in_chunks(function: Callable, batches: Iterator[pa.RecordBatch]) -> Iterato
 
 def results_of_tasks(df: DataFrame, function: Callable[[Iterator[pa.RecordBatch]], Iterator[bytes]]) -> list[bytes]:
     """Runs a query, each of whose tasks gives its rows to the function. Returns all that these calls give, sorted."""
+    return results_for_frame(df._session.tables, unordered(df)._plan.frame, function)
+
+
+def results_for_frame(
+    session: Any, frame: Frame, function: Callable[[Iterator[pa.RecordBatch]], Iterator[bytes]]
+) -> list[bytes]:
+    """As `results_of_tasks`, and keeps the frame's order. Results of attempts that have failed are left out."""
     from tusk._tables.plan import nodes
     from tusk._tables.plan.expressions import new_column
     from tusk._tables.plan.placement import FunctionOfParts
     from tusk._tables.python_functions import arrow_function
 
-    frame = unordered(df)._plan.frame
     side = nodes.PythonInput(frame.node, frame.columns, [f"c{at}" for at in range(len(frame.columns))])
     pickled = FunctionOfParts(*arrow_function(partial(_in_chunks, function), _CHUNKS, over_partitions=True))
     outputs = [new_column(field.dataType) for field in _CHUNKS]
-    batches = df._session.tables.executor.batches(nodes.Python("partitions", pickled, [side], outputs), outputs)
+    batches = session.executor.batches(nodes.Python("partitions", pickled, [side], outputs), outputs)
     chunks = sorted(row for batch in batches for row in zip(*batch.to_pydict().values()))
     return sorted(b"".join(row[2] for row in rows) for _, rows in itertools.groupby(chunks, lambda row: row[0]))
 

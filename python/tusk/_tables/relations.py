@@ -10,7 +10,7 @@ from pyspark.sql import types as T
 from pyspark.sql.connect.types import proto_schema_to_pyspark_data_type as type_of
 from pyspark.sql.pandas.types import from_arrow_schema
 
-from tusk._tables import udt_functions
+from tusk._tables import connectors, udt_functions
 from tusk._tables.analysis import projections as P
 from tusk._tables.analysis import queries, reshaping
 from tusk._tables.analysis.combinations import join, set_operation
@@ -93,13 +93,12 @@ class RelationPlanner:
             return self._session.catalog.frame(parts, draws_anew=True).aliased(*parts)
         source, session = message.data_source, self._session
         options = {key.lower(): value for key, value in source.options.items()}
+        schema = D.in_session(parse_schema(source.schema), session.settings) if source.schema else None
+        format = source.format or session.settings["spark.sql.sources.default"]
+        if connector := connectors.find(format):
+            return Frame.of(connector.read(session, options, schema, list(source.predicates)))
         uris = [session.uri(path) for path in [*source.paths, *filter(None, [options.pop("path", None)])]]
-        return session.read(
-            source.format or session.settings["spark.sql.sources.default"],
-            uris,
-            options,
-            D.in_session(parse_schema(source.schema), self._session.settings) if source.schema else None,
-        )
+        return session.read(format, uris, options, schema)
 
     def _local_relation(self, message: Any) -> Frame:
         table: Any = pa.ipc.open_stream(message.data).read_all() if message.HasField("data") else None

@@ -24,8 +24,17 @@ PACKAGES = (
     "fastavro>=1.9,<2",
     "fsspec>=2024.2,<2100",  # Programs need it for pandas on hdfs://. Its versions are dates.
     "scipy>=1.13,<2",
+    "adbc-driver-postgresql>=1.8,<2",
+    "pymysql>=1.1.1,<2",
+    "confluent-kafka>=2.6,<3",
 )
-ONLY_FOR_ML = ("scipy",)  # Tables work without these.
+# Tables work without these. Each is listed with what needs it.
+OPTIONAL = {
+    "scipy": "Machine learning and graphs",
+    "adbc-driver-postgresql": "PostgreSQL's tables",
+    "pymysql": "MySQL's and MariaDB's tables",
+    "confluent-kafka": "Kafka's topics",
+}
 OLDEST_PYTHON, NEWEST_PYTHON = (3, 10), (3, 14)
 FOLDER_VARIABLE = "TUSK_SQL_PACKAGES"
 # With --deploy-mode cluster the program has only a zip file of this package, and this names the worker's lib/tusk.
@@ -101,14 +110,17 @@ def uses_private_numpy() -> bool:
     return any(folder in places for folder in package_folders())
 
 
-def problem(for_ml: bool = False) -> str:
-    """Puts the private folders on sys.path. Returns "" if tables can be used, and else one line with the cure."""
+def problem(*optional: str) -> str:
+    """Puts the private folders on sys.path. Returns "", or one line with the cure if something is missing.
+
+    It checks the packages that all tables need, and the named ones of OPTIONAL.
+    """
     if too_old_or_new := _python_problem():
         return too_old_or_new
     prefer_private_packages()
-    if missing := _missing(for_ml):
+    if missing := _missing(optional):
         run = "Run as root" if _is_job_account() else "Run"
-        users = "Machine learning and graphs" if for_ml else "DataFrames and SQL"
+        users = OPTIONAL[optional[0]] if len(optional) == 1 else "DataFrames and SQL"
         return f"{users} need packages that are missing ({', '.join(missing)}). {run}: {install_command()}"
     return ""
 
@@ -174,11 +186,11 @@ def _fits(requirement: str, version: str) -> bool:
     return _numbers(lowest) <= _numbers(version) < _numbers(beyond) if is_range else version == lowest
 
 
-def _missing(for_ml: bool) -> list[str]:
+def _missing(optional: tuple[str, ...]) -> list[str]:
     installed = _installed()
     missing = []
     for requirement in PACKAGES:
-        if _name(requirement) in ONLY_FOR_ML and not for_ml:
+        if _name(requirement) in OPTIONAL and _name(requirement) not in optional:
             continue
         found = installed.get(_name(requirement).replace("-", "_"))
         if found is None:
@@ -253,12 +265,12 @@ def _install() -> str:
     """Installs the packages unless they are there, and returns what is still wrong."""
     import subprocess
 
-    if problem(for_ml=True) and not _python_problem():
+    if problem(*OPTIONAL) and not _python_problem():
         command = install_command()
         print(command, file=sys.stderr, flush=True)
         if subprocess.run(command, shell=True, stdout=sys.stderr).returncode != 0:
             return "The packages for DataFrames and SQL could not be installed: the lines above say why."
-    return problem(for_ml=True)
+    return problem(*OPTIONAL)
 
 
 if __name__ == "__main__":

@@ -52,6 +52,7 @@ class Node:
         used = frozenset().union(*(expr.columns for expr in self.uses), *(child.outer for child in children))
         self.outer: frozenset[int] = used - below  # The parameters that a subquery gets from the query around it.
         self.subplans = [part.plan for expr in self.uses for part in expr.parts(SingleValue)]
+        self.is_streaming: bool = any(below.is_streaming for below in self.inputs())
         self.caches: list[Any] = []  # The Caches that hold columns of this node.
 
     @property
@@ -66,6 +67,7 @@ class Node:
         """Returns the same operator over other inputs, which must have the columns of the old ones."""
         changed = copy.copy(self)
         changed.children = children
+        changed.is_streaming = any(below.is_streaming for below in changed.inputs())
         changed.caches = []
         return changed
 
@@ -87,6 +89,7 @@ class Source:
 
     schema: T.StructType
     has_size = True  # Spark knows how large it is, which decides how it joins.
+    is_streaming = False  # It has no rows itself. Each batch of a streaming query puts another source in its place.
 
     def describe(self) -> str:
         raise NotImplementedError
@@ -124,6 +127,7 @@ class Scan(Node):
         self.source, self.outputs, self.position, self.partition, self.file = source, outputs, position, partition, file
         layout = Layout((SortKey(position),), 0, True, True, partition, source.partitions())
         super().__init__((), layout, [*outputs, position, partition, file], ())
+        self.is_streaming = source.is_streaming
 
 
 class Compute(Node):

@@ -1,0 +1,1 @@
+"""Structured Streaming, by micro-batches. docs/design/streams.md follows one batch through these files."""

@@ -1,0 +1,117 @@
+"""The files of a checkpoint. Each appears whole or not at all: docs/formats/stream-checkpoint.md."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import zlib
+from collections.abc import Iterator
+from typing import Any, BinaryIO
+
+from tusk._tables.errors import error, refusal
+from tusk._tables.files import file_systems
+
+_MAGIC = b"tusk-stream"
+_VERSION = b"1"
+_TEMPORARY = ".tmp"
+
+
+def damaged(uri: str, what: str = "is damaged") -> Exception:
+    text = f"The checkpoint's file {file_systems.shown(uri)} {what}. Restore the whole checkpoint, or start a new one."
+    return error("SparkException", "STREAMING_CHECKPOINT_DAMAGED", text)
+
+
+def second_driver(uri: str) -> Exception:
+    text = f"Another query has written {file_systems.shown(uri)}. Give each query a checkpointLocation of its own."
+    return error("SparkException", "CONCURRENT_STREAM_LOG_UPDATE", text)
+
+
+def sync_folder(uri: str) -> None:
+    """A new name on a local disk survives a power cut only after this."""
+    if uri.startswith("file:"):
+        descriptor = os.open(file_systems.split_uri(uri)[1], os.O_RDONLY)
+        try:
+            os.fsync(descriptor)
+        finally:
+            os.close(descriptor)
+
+
+@contextlib.contextmanager
+def atomic_file(uri: str, replace: bool = False) -> Iterator[BinaryIO]:
+    """The file gets its name when it is complete. Without `replace`, only one of several writers succeeds."""
+    folder, _, name = uri.rpartition("/")
+    temporary = f"{folder}/.{name}.{os.urandom(8).hex()}{_TEMPORARY}"
+    try:
+        with file_systems.create(temporary) as file:
+            yield file
+        file_systems.rename(temporary, uri, replace)
+    except BaseException as failure:
+        with contextlib.suppress(OSError):
+            file_systems.delete(temporary)
+        if isinstance(failure, FileExistsError):
+            raise second_driver(uri) from None
+        raise
+    sync_folder(folder)
+
+
+def open_folder(uri: str) -> list[str]:
+    """Makes the folder, deletes what killed writers have left in it, and returns the other names."""
+    file_systems.make_folders(uri)
+    names = []
+    for entry in file_systems.children(uri):
+        if entry.name.startswith(".") and entry.name.endswith(_TEMPORARY):
+            file_systems.delete(entry.uri)
+        else:
+            names.append(entry.name)
+    return names
+
+
+def _header(body: bytes) -> bytes:
+    return b"%s %s %08x" % (_MAGIC, _VERSION, zlib.crc32(body))
+
+
+def write_record(uri: str, value: Any, replace: bool = False) -> None:
+    body = json.dumps(value, separators=(",", ":")).encode() + b"\n"
+    with atomic_file(uri, replace) as file:
+        file.write(_header(body) + b"\n" + body)
+
+
+def read_record(uri: str) -> Any:
+    try:
+        header, _, body = file_systems.read_bytes(uri).partition(b"\n")
+    except FileNotFoundError:
+        raise damaged(uri, "is missing") from None
+    if header == _header(body):
+        return json.loads(body)
+    if header.startswith((b'{"id":', b"v1")):
+        raise refusal(f"Continuing a checkpoint that Spark has written ({file_systems.shown(uri)})")
+    if header.startswith(_MAGIC) and header.split()[1:2] != [_VERSION]:
+        raise damaged(uri, "is damaged, or is from a newer version of Tusk")
+    raise damaged(uri)
+
+
+class MetadataLog:
+    """A folder of numbered records, each written once. It is listed only when it is opened."""
+
+    def __init__(self, folder: str) -> None:
+        self._folder = folder
+        self.numbers = sorted(int(name) for name in open_folder(folder) if name.isdecimal())
+
+    def uri(self, number: int) -> str:
+        return f"{self._folder}/{number}"
+
+    def latest(self) -> int:
+        """Returns the highest number, or -1."""
+        return self.numbers[-1] if self.numbers else -1
+
+    def get(self, number: int) -> Any:
+        return read_record(self.uri(number))
+
+    def add(self, number: int, value: Any) -> None:
+        write_record(self.uri(number), value)
+        self.numbers.append(number)
+
+    def purge(self, below: int) -> None:
+        while self.numbers and self.numbers[0] < below:
+            file_systems.delete(self.uri(self.numbers.pop(0)))

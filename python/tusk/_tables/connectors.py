@@ -1,0 +1,89 @@
+"""Data sources that are not files, such as databases and Kafka. Each is a package beside this one."""
+
+from __future__ import annotations
+
+import importlib
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import cache, partial
+from typing import Any, Protocol
+
+import numpy as np
+import pyarrow as pa
+from pyspark.sql import types as T
+
+from tusk._tables import requirements
+from tusk._tables.plan.expressions import Expr
+from tusk._tables.plan.messages import name_of
+from tusk._tables.plan.nodes import Scan, Source
+from tusk._tables.plan.sources import batch_of, write_reader
+from tusk._tables.plan.translation import Translation
+from tusk.errors import PySparkRuntimeError
+
+PartitionReader = Callable[[int], Iterable[pa.RecordBatch]]
+
+_MODULES = {
+    "jdbc": "tusk._jdbc.connector",
+    "org.apache.spark.sql.jdbc": "tusk._jdbc.connector",
+    "kafka": "tusk._kafka.connector",
+    "org.apache.spark.sql.kafka010.kafkasourceprovider": "tusk._kafka.connector",
+}
+_POSITION_BITS = 40  # A row's position is its partition's number, followed by so many bits for its place in that.
+
+
+class Connector(Protocol):
+    """The functions of a connector's module. The names of options are in lower case."""
+
+    def read(
+        self, session: Any, options: Mapping[str, str], schema: T.StructType | None, predicates: Sequence[str]
+    ) -> Source: ...
+
+    def write(self, session: Any, frame: Any, options: Mapping[str, str], mode: str) -> None:
+        """`mode` is error, append, overwrite or ignore."""
+
+
+def find(format: str) -> Connector | None:
+    module = _MODULES.get(format.lower())
+    return importlib.import_module(module) if module else None  # type: ignore[return-value]
+
+
+@cache
+def require(package: str) -> None:
+    """Raises with the command that installs one of `requirements.OPTIONAL`, unless this machine has it."""
+    if problem := requirements.problem(package):
+        raise PySparkRuntimeError(problem)
+
+
+def _with_hidden_columns(
+    read: PartitionReader, hidden: Sequence[int], names: Sequence[str], partition: int
+) -> Iterator[pa.RecordBatch]:
+    """`hidden` chooses among a scan's position, partition and file."""
+    constants = {1: pa.scalar(partition, pa.int32()), 2: pa.scalar("")}
+    position = partition << _POSITION_BITS
+    for batch in read(partition):
+        rows = len(batch)
+        added = [pa.repeat(constants[at], rows) if at else np.arange(position, position + rows) for at in hidden]
+        yield batch_of([*batch.columns[: len(names) - len(hidden)], *added], names, rows)
+        position += rows
+
+
+class PartitionedSource(Source):
+    """A source whose partitions are read by a Python function, in Sail's tasks."""
+
+    def reader(self, scan: Scan, places: Sequence[int], filters: Sequence[Expr]) -> PartitionReader:
+        """Returns a function that can be pickled, and that gives the schema's columns at `places` for a partition.
+
+        Without places, only the batches' lengths count. It may leave out rows for which a filter is not true.
+        """
+        raise NotImplementedError
+
+    def write(
+        self, scan: Scan, needed: frozenset[int], filters: Sequence[Expr], translation: Translation, out: Any
+    ) -> bool:
+        unnamed = [scan.position, scan.partition, scan.file]
+        places = [at for at, column in enumerate(scan.outputs) if column.number in needed]
+        hidden = [at for at, column in enumerate(unnamed) if column.number in needed]
+        columns = [column for column in [*scan.outputs, *unnamed] if column.number in needed]
+        names = [name_of(column.number) for column in columns]
+        read = partial(_with_hidden_columns, self.reader(scan, places, filters), hidden, names)
+        write_reader(read, self.partitions(), columns, translation.target.tasks, out)
+        return False
