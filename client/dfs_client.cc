@@ -8,6 +8,7 @@
 #include "client/file_reader.h"
 #include "client/file_writer.h"
 #include "client/path.h"
+#include "client/s3_uri.h"
 #include "common/base/random.h"
 #include "common/net/host_port.h"
 #include "common/rpc/client_protocol_stub.h"
@@ -103,6 +104,7 @@ DfsClient::DfsClient(std::shared_ptr<ClientContext> context) : context_(std::mov
 }
 
 StatusOr<std::string> DfsClient::Resolve(std::string_view path_or_uri) const {
+  if (IsS3Uri(path_or_uri)) return S3NotSupportedError();
   if (path_or_uri.empty())
     return InvalidArgumentError("Can not create a Path from an empty string");
   ASSIGN_OR_RETURN(const UriParts parts, ParseUri(path_or_uri));

@@ -8,6 +8,7 @@
 #include "client/glob.h"
 #include "client/local_file_system.h"
 #include "client/path.h"
+#include "client/s3_uri.h"
 #include "client/webhdfs_client.h"
 #include "common/config/configuration.h"
 #include "common/config/core_keys.h"
@@ -92,6 +93,7 @@ StatusOr<std::shared_ptr<FileSystem>> FileSystem::Connect(const Configuration& c
   }
   ASSIGN_OR_RETURN(const UriParts parts, ParseUri(uri));
   if (parts.scheme == "file") return client::MakeLocalFileSystem();
+  if (client::IsS3Uri(uri)) return client::S3NotSupportedError();
   if (parts.scheme != "hdfs" && parts.scheme != "webhdfs") {
     return InvalidArgumentError("No FileSystem for scheme \"" + parts.scheme + "\"");
   }

@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "client/path.h"
+#include "client/s3_uri.h"
 #include "common/net/host_port.h"
 #include "common/net/socket.h"
 #include "common/security/user.h"
@@ -227,6 +228,7 @@ class LocalFileSystem final : public FileSystem {
   }
 
   StatusOr<std::string> Resolve(std::string_view path_or_uri) const override {
+    if (IsS3Uri(path_or_uri)) return S3NotSupportedError();
     if (path_or_uri.empty()) {
       return InvalidArgumentError("Can not create a Path from an empty string");
     }

@@ -1,8 +1,10 @@
 #include "cli/commands/dfs/dfs_command.h"
 
+#include <algorithm>
 #include <cstdio>
 
 #include "cli/commands/dfs/shell_command.h"
+#include "cli/s3_commands.h"
 
 namespace tusk::cli {
 namespace {
@@ -46,6 +48,12 @@ int FinishCommandLine(const ShellCommand* command, const std::string& word, cons
   return kExitUsage;
 }
 
+bool WorksOnS3(const ShellCommand& command) {
+  constexpr std::string_view kNames[] = {"cat", "copyFromLocal", "copyToLocal", "cp", "du",  "get",
+                                         "ls",  "mkdir",         "put",         "rm", "test"};
+  return std::ranges::count(kNames, command.name) > 0;
+}
+
 int RunDfs(Invocation& invocation) {
   if (invocation.args.empty()) {
     PrintFullUsage(stderr);
@@ -61,6 +69,7 @@ int RunDfs(Invocation& invocation) {
     PrintFullUsage(stderr);
     return kExitUsage;
   }
+  if (WorksOnS3(*command) && NamesS3(invocation)) return ExecS3Command(invocation, "dfs");
   Shell shell(invocation.conf, word.substr(1));
   const std::vector<std::string> words(invocation.args.begin() + 1, invocation.args.end());
   const Status status = command->run(shell, words);

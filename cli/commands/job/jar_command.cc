@@ -1,9 +1,10 @@
 // hadoop jar, hadoop CLASS, hadoop distcp, hadoop classpath and hadoop envvars.
 //
 // The streaming jar stands for `mapred streaming`, and a missing examples jar for built-in programs.
-// All else runs in Java, with the jars below HadoopHome().
+// distcp with S3 runs in Python. All else runs in Java, with the jars below HadoopHome().
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
@@ -14,8 +15,12 @@
 #include "cli/commands/job/job_command.h"
 #include "cli/commands/job/submit.h"
 #include "cli/option_parser.h"
+#include "cli/s3_commands.h"
+#include "client/file_system.h"
+#include "client/s3_uri.h"
 #include "common/base/installation.h"
 #include "common/base/text.h"
+#include "common/net/host_port.h"
 #include "common/process/search_path.h"
 
 namespace tusk::cli {
@@ -137,6 +142,33 @@ int RunJavaJar(Invocation& invocation) {
   return ExecJava(invocation, kRunJar);
 }
 
+// Whether the list of sources that follows distcp's -f has an S3 URI.
+StatusOr<bool> ListsS3Sources(const Invocation& invocation) {
+  const auto option = std::ranges::find(invocation.args, "-f");
+  if (invocation.args.end() - option < 2) return false;
+  const std::string& list = option[1];
+  ASSIGN_OR_RETURN(const UriParts parts, ParseUri(list));
+  const bool is_default = parts.authority.empty() && parts.scheme != "file";
+  const std::string uri = is_default ? "" : parts.scheme + "://" + parts.authority;
+  ASSIGN_OR_RETURN(const auto file_system, FileSystem::Connect(invocation.conf, {.uri = uri}));
+  ASSIGN_OR_RETURN(const std::string text, file_system->ReadFile(parts.path));
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    if (client::IsS3Uri(line)) return true;
+  }
+  return false;
+}
+
+// A full Hadoop release has its own S3 connector, which knows more options. It is not given a secret
+// key, which would stay visible on Java's command line.
+bool LeavesS3ToJava(const Invocation& invocation) {
+  const auto has_secret = [](const std::string& word) {
+    return word.find(".secret.key=") != std::string::npos;
+  };
+  return !InstalledJar("tools/lib", "hadoop-aws").empty() && CanRunJava(invocation) &&
+         std::ranges::none_of(invocation.args, has_secret);
+}
+
 }  // namespace
 
 int RunJar(Invocation& invocation) {
@@ -169,6 +201,10 @@ int RunJavaStreaming(Invocation invocation, const Status& unsupported) {
 }
 
 int RunDistCp(Invocation& invocation) {
+  Invocation parsed = invocation;
+  const Status status = TakeGenericOptions(&parsed.args, &parsed.conf);
+  if (!LeavesS3ToJava(invocation) && (NamesS3(parsed) || ListsS3Sources(parsed).value_or(false)))
+    return status.ok() ? ExecS3Command(parsed, "distcp") : Fail(invocation.program, status);
   return ExecJava(invocation, "org.apache.hadoop.tools.DistCp",
                   HadoopHome() + "/share/hadoop/tools/lib/*");
 }

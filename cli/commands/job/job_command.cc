@@ -81,7 +81,7 @@ void AddJobCommands(CommandTable* table) {
     table->Add({name, "runs a Java job; streaming and the examples need no Java", &RunJar,
                 /*generic_options=*/false});
   }
-  table->Add({"distcp", "copies folders with Hadoop's DistCp, in Java", &RunDistCp,
+  table->Add({"distcp", "copies folders in parallel; needs Java unless one side is S3", &RunDistCp,
               /*generic_options=*/false});
   for (const char* name : {"classpath", "yarn classpath", "mapred classpath"}) {
     table->Add(

@@ -8,7 +8,7 @@
 #include <cstring>
 
 #include "cli/commands/job/job_command.h"
-#include "common/base/installation.h"
+#include "cli/python.h"
 
 namespace tusk::cli {
 namespace {
@@ -29,10 +29,8 @@ int RunPythonCommand(Invocation& invocation) {
   // As with spark-submit, the variables go first, and then the PATH.
   const std::string driver = Variable("PYSPARK_DRIVER_PYTHON");
   const bool front_end = IsFrontEnd(driver, command);
-  std::string interpreter = driver.empty() || front_end ? Variable("PYSPARK_PYTHON") : driver;
-  if (interpreter.empty()) interpreter = "python3";
-  std::vector<std::string> words{interpreter, InstallationDir() + "/python/tusk/__main__.py",
-                                 command};
+  const std::string interpreter = driver.empty() || front_end ? Variable("PYSPARK_PYTHON") : driver;
+  std::vector<std::string> words{command};
   if (front_end && command == "pyspark") words.push_back("--front-end=" + driver);
   // The site's mode stands first, so that the user's own options go before it.
   if (const auto mode = invocation.conf.GetRaw("tusk.job.mode");
@@ -44,10 +42,7 @@ int RunPythonCommand(Invocation& invocation) {
   if (!invocation.conf_dir.empty() && (!invocation.conf_is_default || command == "hive")) {
     ::setenv("TUSK_CONF_DIR", invocation.conf_dir.c_str(), 1);
   }
-  const Status failure = ExecCommand(std::move(words));
-  return Fail(invocation.program,
-              UnavailableError(failure.message() +
-                               "; install Python 3.9 or later, or name it in PYSPARK_PYTHON"));
+  return Fail(invocation.program, ExecPython(interpreter, std::move(words)));
 }
 
 }  // namespace tusk::cli

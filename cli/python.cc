@@ -1,0 +1,18 @@
+#include "cli/python.h"
+
+#include <utility>
+
+#include "cli/command.h"
+#include "common/base/installation.h"
+
+namespace tusk::cli {
+
+Status ExecPython(const std::string& interpreter, std::vector<std::string> words) {
+  words.insert(words.begin(), {interpreter.empty() ? "python3" : interpreter,
+                               InstallationDir() + "/python/tusk/__main__.py"});
+  const Status failure = ExecCommand(std::move(words));
+  return UnavailableError(failure.message() +
+                          "; install Python 3.9 or later, or name it in PYSPARK_PYTHON");
+}
+
+}  // namespace tusk::cli
