@@ -12,6 +12,7 @@
 #include "mapreduce/history/job_graph.h"
 #include "mapreduce/history/job_html.h"
 #include "mapreduce/history/job_queries.h"
+#include "mapreduce/history/job_streams.h"
 #include "mapreduce/history/job_tasks.h"
 
 namespace tusk::mapreduce {
@@ -232,8 +233,9 @@ std::string RenderJobPage(const ProgramStatus& status, const ProgramDetail& deta
                           const PageHeader& header) {
   const JobView job(status, detail, now_ms);
   Html body = JobPageStyle();
-  for (const auto section : {Summary, Losses, Findings, FitCharts, QueryTable, ServiceTable, Graph,
-                             Tasks, Failures, Partitions, Cached, StageTable, AllCounters}) {
+  for (const auto section :
+       {Summary, Losses, Findings, StreamSections, FitCharts, QueryTable, ServiceTable, Graph,
+        Tasks, Failures, Partitions, Cached, StageTable, AllCounters}) {
     body += section(job);
   }
   return HtmlPage(header, status.name.empty() ? status.application_id : status.name, body,

@@ -255,6 +255,25 @@ TEST_F(JobPageTest, AFitShowsTheLossAndTheTimeOfEachIteration) {
   EXPECT_THAT(text, HasSubstr("time, 3: 0.25"));
 }
 
+TEST_F(JobPageTest, AStreamShowsItsRatesLagWatermarkAndDroppedRows) {
+  detail_.streams = {{1,
+                      "<clicks>",
+                      AttemptState::kFailed,
+                      "<why>",
+                      "12 files",
+                      "noon",
+                      2,
+                      1500,
+                      7,
+                      3,
+                      {{500, 0, 250}, {1000, 2000, 100}}}};
+  const std::string text = Text(Page());
+  EXPECT_THAT(text, HasSubstr("&lt;clicks&gt; &lt;why&gt;"));
+  EXPECT_THAT(text, HasSubstr("failed 2 1,500 12 files noon 7 3"));
+  EXPECT_THAT(text, HasSubstr("rows arrived a second, 2: 500"));
+  EXPECT_THAT(text, HasSubstr("rows processed a second, 1: 2000"));
+}
+
 TEST_F(JobPageTest, AReportOfImpossibleFiguresHasAPage) {
   for (int round = 0; round < 2; ++round) {
     AddStage({kReadsPoints}, "", {StageId(1), StageId(-5), StageId(2)});

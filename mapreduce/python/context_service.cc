@@ -30,21 +30,41 @@ StatusOr<IterationDetail> ReadIteration(Message& request) {
   return iteration;
 }
 
-StatusOr<QueryDetail> ReadQuery(Message& request) {
+StatusOr<AttemptState> ReadQueryState(Message& request) {
   static const std::map<std::string, AttemptState> states = {
       {"running", AttemptState::kRunning},
       {"succeeded", AttemptState::kSucceeded},
       {"failed", AttemptState::kFailed},
       {"cancelled", AttemptState::kKilled}};
-  QueryDetail query{request.Number(), request.Text(), request.Text(), request.Text()};
   const std::string state = request.Text();
-  query.run_ms = request.Number();
-  query.message = request.Text();
   RETURN_IF_ERROR(request.status());
   if (!states.contains(state))
     return InvalidArgumentError("'" + state + "' is no state of a query");
-  query.state = states.at(state);
+  return states.at(state);
+}
+
+StatusOr<QueryDetail> ReadQuery(Message& request) {
+  QueryDetail query{request.Number(), request.Text(), request.Text(), request.Text()};
+  ASSIGN_OR_RETURN(query.state, ReadQueryState(request));
+  query.run_ms = request.Number();
+  query.message = request.Text();
+  RETURN_IF_ERROR(request.status());
   return query;
+}
+
+StatusOr<StreamDetail> ReadStream(Message& request) {
+  StreamDetail stream{request.Number(), request.Text()};
+  ASSIGN_OR_RETURN(stream.state, ReadQueryState(request));
+  for (std::string* text : {&stream.message, &stream.lag, &stream.watermark})
+    *text = request.Text();
+  for (int64_t* count :
+       {&stream.batches, &stream.input_rows, &stream.state_rows, &stream.dropped_rows})
+    *count = request.Number();
+  stream.last_batches.resize(request.Count());
+  for (StreamDetail::Batch& batch : stream.last_batches)
+    batch = {request.Number(), request.Number(), request.Number()};
+  RETURN_IF_ERROR(request.status());
+  return stream;
 }
 
 }  // namespace
@@ -92,6 +112,9 @@ StatusOr<Fields> ContextService::Answer(const std::string& verb, Message& reques
   } else if (verb == "iteration") {
     ASSIGN_OR_RETURN(const IterationDetail iteration, ReadIteration(request));
     engine_->NoteIteration(iteration);
+  } else if (verb == "stream") {
+    ASSIGN_OR_RETURN(const StreamDetail stream, ReadStream(request));
+    engine_->NoteStream(stream);
   } else if (verb == "query") {
     ASSIGN_OR_RETURN(const QueryDetail query, ReadQuery(request));
     engine_->NoteQuery(query);

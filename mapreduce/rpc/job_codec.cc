@@ -269,6 +269,35 @@ void DetailToProto(const FitDetail& in, proto::ProgramDetailProto::Fit* out) {
   out->mutable_losses()->Add(in.losses.begin(), in.losses.end());
 }
 
+void DetailToProto(const StreamDetail& in, proto::ProgramDetailProto::Stream* out) {
+  out->set_number(in.number);
+  out->set_name(in.name);
+  out->set_state(static_cast<uint32_t>(in.state));
+  out->set_message(in.message);
+  out->set_lag(in.lag);
+  out->set_watermark(in.watermark);
+  out->set_batches(in.batches);
+  out->set_input_rows(in.input_rows);
+  out->set_state_rows(in.state_rows);
+  out->set_dropped_rows(in.dropped_rows);
+  for (const StreamDetail::Batch& batch : in.last_batches) {
+    auto* added = out->add_last_batches();
+    added->set_rows(batch.rows);
+    added->set_interval_ms(batch.interval_ms);
+    added->set_run_ms(batch.run_ms);
+  }
+}
+
+StreamDetail StreamFromProto(const proto::ProgramDetailProto::Stream& in) {
+  StreamDetail out{in.number(),      in.name(),       static_cast<AttemptState>(in.state()),
+                   in.message(),     in.lag(),        in.watermark(),
+                   in.batches(),     in.input_rows(), in.state_rows(),
+                   in.dropped_rows()};
+  for (const auto& batch : in.last_batches())
+    out.last_batches.push_back({batch.rows(), batch.interval_ms(), batch.run_ms()});
+  return out;
+}
+
 void DetailToProto(const ProgramDetail& in, proto::ProgramDetailProto* out) {
   out->set_python(in.python);
   out->set_attempts_left_out(in.attempts_left_out);
@@ -279,6 +308,7 @@ void DetailToProto(const ProgramDetail& in, proto::ProgramDetailProto* out) {
   out->set_queries_left_out(in.queries_left_out);
   for (const ServiceDetail& service : in.services) DetailToProto(service, out->add_services());
   for (const FitDetail& fit : in.fits) DetailToProto(fit, out->add_fits());
+  for (const StreamDetail& stream : in.streams) DetailToProto(stream, out->add_streams());
 }
 
 ProgramDetail DetailFromProto(const proto::ProgramDetailProto& in) {
@@ -309,6 +339,7 @@ ProgramDetail DetailFromProto(const proto::ProgramDetailProto& in) {
     out.services.push_back({one.name(), one.host(), static_cast<AttemptState>(one.state()),
                             one.start_ms(), one.finish_ms(), one.message()});
   }
+  for (const auto& one : in.streams()) out.streams.push_back(StreamFromProto(one));
   for (const auto& one : in.fits()) {
     out.fits.push_back({one.number(), one.name(), one.iterations(), one.total_seconds(),
                         std::vector(one.seconds().begin(), one.seconds().end()),

@@ -131,6 +131,18 @@ TEST(JobReportTest, TheOperatorsOfAnOlderReportAreReadFromItsText) {
   EXPECT_EQ(operators[1].name + "|" + operators[1].where, "Join|job.cc:12");
 }
 
+TEST(JobReportTest, StreamsAreStored) {
+  ProgramReport report;
+  report.detail.streams = {
+      {1, "name", AttemptState::kFailed, "why", "lag", "noon", 2, 3, 4, 5, {{6, 7, 8}}}};
+  ASSERT_OK_AND_ASSIGN(const ProgramReport read, DecodeReport(EncodeReport(report)));
+  using testing::ElementsAre;
+  using testing::FieldsAre;
+  EXPECT_THAT(read.detail.streams,
+              ElementsAre(FieldsAre(1, "name", AttemptState::kFailed, "why", "lag", "noon", 2, 3, 4,
+                                    5, ElementsAre(FieldsAre(6, 7, 8)))));
+}
+
 TEST(JobReportTest, FitsAreStored) {
   ProgramReport report;
   report.detail.fits = {{3, "KMeans", 2, 0.75, {0.5, 0.25}, {9, 8}}};

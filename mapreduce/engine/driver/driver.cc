@@ -732,6 +732,11 @@ void Driver::NoteIteration(const IterationDetail& iteration) {
   board_.NoteIteration(iteration);
 }
 
+void Driver::NoteStream(const StreamDetail& stream) {
+  MutexLock lock(mu_);
+  board_.NoteStream(stream);
+}
+
 void Driver::NoteQuery(const QueryDetail& query) {
   MutexLock lock(mu_);
   board_.NoteQuery(query);

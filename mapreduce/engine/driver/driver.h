@@ -94,6 +94,7 @@ class Driver final : public Engine {
   bool EnlargeRunners() override EXCLUDES(mu_);
   void NoteQuery(const QueryDetail& query) override EXCLUDES(mu_);
   void NoteIteration(const IterationDetail& iteration) override EXCLUDES(mu_);
+  void NoteStream(const StreamDetail& stream) override EXCLUDES(mu_);
 
   // A runner was asked for and will come to `host`: tasks with data there wait for it a little.
   // The page links the attempts that fail there to `log_url`.

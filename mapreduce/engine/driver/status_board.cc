@@ -31,6 +31,11 @@ void StatusBoard::NoteWorkBegins() {
   if (program_.state == ProgramState::kPreparing) program_.state = ProgramState::kRunning;
 }
 
+void StatusBoard::NoteStream(const StreamDetail& stream) {
+  streams_.Note(stream);
+  NoteWorkBegins();
+}
+
 void StatusBoard::NoteQuery(const QueryDetail& query) {
   queries_.Note(query, clock_->WallMillis());
   NoteWorkBegins();
@@ -182,6 +187,7 @@ ProgramStatus StatusBoard::Snapshot(ProgramDetail* detail) const {
   ended_attempts_.Fill(detail);
   queries_.Fill(detail);
   detail->fits = fits_.fits();
+  detail->streams = streams_.streams();
   for (const auto& [id, runner] : *runners_) {
     for (const RunningAttempt& attempt : runner.running.AtWork()) {
       // An attempt whose stage is over has been told to stop.

@@ -15,6 +15,7 @@
 #include "mapreduce/engine/driver/fit_log.h"
 #include "mapreduce/engine/driver/query_log.h"
 #include "mapreduce/engine/driver/runner_table.h"
+#include "mapreduce/engine/driver/stream_log.h"
 
 namespace tusk::mapreduce {
 
@@ -28,6 +29,7 @@ class StatusBoard {
   void NoteWorkBegins();
   void NoteQuery(const QueryDetail& query);
   void NoteIteration(const IterationDetail& iteration) { fits_.Note(iteration); }
+  void NoteStream(const StreamDetail& stream);
   void NoteEnded(const RunnerState& runner, const RunningAttempt& attempt,
                  const TaskOutcome& outcome);
   // For an attempt whose runner will not report on it.
@@ -66,6 +68,7 @@ class StatusBoard {
   AttemptLog ended_attempts_;
   QueryLog queries_;
   FitLog fits_;
+  StreamLog streams_;
   std::set<std::string> lost_hosts_;
   int64_t interrupted_tasks_ = 0;
 };

@@ -147,6 +147,8 @@ class TUSK_EXPORT Engine {
   virtual std::shared_ptr<const LineageNode> FindNode(LineageId /*node*/) const { return nullptr; }
   // Adds an iteration that has just ended to its fit on the program's page.
   virtual void NoteIteration(const IterationDetail& /*iteration*/) {}
+  // Shows a streaming query on the program's page, in place of what was said of it before.
+  virtual void NoteStream(const StreamDetail& /*stream*/) {}
 };
 
 }  // namespace tusk::mapreduce

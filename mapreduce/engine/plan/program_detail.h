@@ -134,6 +134,26 @@ struct FitDetail {
   std::vector<double> losses;
 };
 
+// One run of a streaming query. The counts are those of this run.
+struct StreamDetail {
+  struct Batch {
+    int64_t rows = 0;
+    int64_t interval_ms = 0;  // The time in which these rows arrived. It is 0 if that is unknown.
+    int64_t run_ms = 0;
+  };
+  int64_t number = 0;
+  std::string name;
+  AttemptState state = AttemptState::kRunning;
+  std::string message;    // Its sources and its sink, or why it failed.
+  std::string lag;        // "12 files"
+  std::string watermark;  // It is empty for a query without one.
+  int64_t batches = 0;
+  int64_t input_rows = 0;
+  int64_t state_rows = 0;
+  int64_t dropped_rows = 0;
+  std::vector<Batch> last_batches;
+};
+
 // A job with JobRequest::service.
 struct ServiceDetail {
   std::string name;
@@ -154,6 +174,7 @@ struct ProgramDetail {
   int64_t queries_left_out = 0;
   std::vector<ServiceDetail> services;
   std::vector<FitDetail> fits;
+  std::vector<StreamDetail> streams;
 };
 
 }  // namespace tusk::mapreduce

@@ -1,0 +1,61 @@
+#include "mapreduce/history/job_streams.h"
+
+#include "common/base/quantity.h"
+#include "mapreduce/history/job_html.h"
+#include "mapreduce/history/svg_chart.h"
+
+namespace tusk::mapreduce {
+namespace {
+
+// A report is any user's file, so the page has limits of its own.
+constexpr size_t kStreamsDrawn = 20;
+constexpr size_t kBatchesDrawn = 100;
+
+Html BatchCharts(const StreamDetail& stream) {
+  if (stream.last_batches.empty()) return {};
+  LineChart::Series arrived{"rows arrived a second", {}, 0};
+  LineChart::Series processed{"rows processed a second", {}, 2};
+  LineChart::Series times{"time", {}, 1};
+  for (const StreamDetail::Batch& batch : LastOf(stream.last_batches, kBatchesDrawn)) {
+    const auto rate = [&](int64_t ms) {
+      return ms > 0 ? 1000 * static_cast<double>(batch.rows) / static_cast<double>(ms) : 0;
+    };
+    arrived.values.push_back(rate(batch.interval_ms));
+    processed.values.push_back(rate(batch.run_ms));
+    times.values.push_back(static_cast<double>(batch.run_ms) / 1000);
+  }
+  const std::string label = "recent batch";
+  const LineChart rates{.x_label = label, .series = {arrived, processed}, .in_seconds = false};
+  const LineChart durations{.x_label = label, .series = {times}};
+  return Markup("<div class=\"fit\"><div>{}</div><div>{}</div></div>\n",
+                {LineChartHtml(rates), LineChartHtml(durations)});
+}
+
+Html StreamSection(const JobView& job, const StreamDetail& stream) {
+  const bool has_failed = stream.state == AttemptState::kFailed;
+  const char* state = has_failed ? "failed" : "stopped";
+  if (stream.state == AttemptState::kRunning && job.running()) state = "running";
+  Html out = Markup("<h3>{}</h3>\n", {stream.name});
+  out += has_failed ? Markup("<pre class=\"bad\">{}</pre>", {stream.message})
+                    : JobNote(stream.message);
+  out += HtmlTable(
+      {"State", "Batches", "Rows read", "Lag", "Watermark", "Keys in state", "Late rows dropped"},
+      HtmlRow({HtmlState(state), GroupedText(stream.batches), GroupedText(stream.input_rows),
+               stream.lag, stream.watermark, GroupedText(stream.state_rows),
+               GroupedText(stream.dropped_rows)}));
+  if (!stream.watermark.empty() && stream.state_rows > 0)
+    out += JobNote("Only newer rows move the watermark, so a quiet stream closes no windows.");
+  return out + BatchCharts(stream);
+}
+
+}  // namespace
+
+Html StreamSections(const JobView& job) {
+  if (job.detail.streams.empty()) return {};
+  Html out = HtmlHeading("Streams");
+  for (const StreamDetail& stream : LastOf(job.detail.streams, kStreamsDrawn))
+    out += StreamSection(job, stream);
+  return out;
+}
+
+}  // namespace tusk::mapreduce
