@@ -14,8 +14,7 @@ inline bool IsS3Uri(std::string_view text) {
 inline Status S3NotSupportedError() {
   return InvalidArgumentError(
       "S3 paths are not supported by this command or job: use a path in the DFS, and copy from or "
-      "to "
-      "S3 with `hadoop distcp`");
+      "to S3 with `hadoop distcp`");
 }
 
 }  // namespace tusk::client
