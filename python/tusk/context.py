@@ -115,7 +115,7 @@ class SparkContext(Sources):
     def _connect(self, python_files: list[str]) -> None:
         self._link = self._driver.link
         self.applicationId, slots, mode, self._user = map(os.fsdecode, self._link.call("hello"))
-        self._hadoop = HadoopConfiguration(self._link)
+        self._hadoop = HadoopConfiguration(self._link, self._conf)
         self._conf.set("spark.app.id", self.applicationId).set("tusk.job.mode", mode)
         if not self._conf.contains("spark.driver.host"):
             self._conf.setAll((key, os.uname().nodename) for key in ("spark.driver.host", settings.REPORTED_HOST))

@@ -16,6 +16,8 @@ SHIPPED_PACKAGE = ".tusk-python.zip"
 INHERITED_SOCKET = "TUSK_DRIVER_SOCKET"
 # Marks a spark.driver.host that a context has filled in itself, so that a later one does not take it for a choice.
 REPORTED_HOST = "spark.driver.reportedHost"
+# Only Python reads these keys. They include secrets, and the engine publishes its settings.
+S3_PREFIX = "fs.s3"
 
 _ON_A_CLUSTER = {
     "spark.executor.cores": "tusk.runner.vcores",
@@ -84,7 +86,7 @@ def engine_settings(conf: SparkConf) -> dict[str, str]:
     for key, value in settings.items():
         if "\0" in key + value or "=" in key:  # The engine would read it as other settings.
             raise ValueError(f"the setting {key!r} has a zero byte, or a = in its name: remove it")
-    return settings
+    return {key: value for key, value in settings.items() if not key.startswith(S3_PREFIX)}
 
 
 def _master_settings(conf: SparkConf) -> dict[str, str]:

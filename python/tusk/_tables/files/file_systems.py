@@ -1,4 +1,4 @@
-"""Local files and the DFS behind one set of calls. A path is always a URI: file:///a/b or hdfs://SERVICE/a/b.
+"""Local files, the DFS and S3 behind one set of calls. A path is a URI: file:///a, hdfs://SERVICE/a or s3a://BUCKET/a.
 
 Nothing in a URI is escaped, as in Hadoop's paths. Failures are OSErrors; FileNotFoundError and FileExistsError are exact.
 """
@@ -18,11 +18,14 @@ from collections.abc import Iterator
 from typing import Any, BinaryIO, NamedTuple
 
 from tusk._tables import libc
-from tusk._tables.files import dfs_settings
+from tusk._tables.files import dfs_settings, s3_access
 from tusk._tables.files.dfs import Dfs, Status
 from tusk._tables.files.libhdfs import os_error
+from tusk._tables.files.s3_access import is_s3
+from tusk._tables.files.s3_settings import S3Settings
 
 WRITE_BUFFER_BYTES = 1 << 20
+_COPY_BYTES = 10 << 20
 
 
 class Entry(NamedTuple):
@@ -124,8 +127,18 @@ def _system(system: str, settings: str, process: int) -> Any:
     return _Local() if system == "file://" else Dfs(system, dfs_settings.decode(settings))
 
 
+@functools.lru_cache(maxsize=32)
+def _bucket(name: str, settings: S3Settings, process: int) -> Any:
+    from tusk._tables.files.s3 import Bucket  # It loads Arrow and the AWS SDK.
+
+    return Bucket(name, settings)
+
+
 def _resolve(uri: str) -> tuple[Any, str]:
     system, path = split_uri(uri)
+    if is_s3(uri):
+        name = s3_access.bucket_of(uri)
+        return _bucket(name, s3_access.settings(name), os.getpid()), path
     return _system(system, os.environ.get(dfs_settings.VARIABLE, ""), os.getpid()), path
 
 
@@ -153,6 +166,13 @@ def children(uri: str) -> list[Entry]:
         return []
 
 
+def descendants(uri: str) -> list[Entry]:
+    """Returns all files and folders below a folder of S3, in the order of their URIs. It takes one listing."""
+    bucket, path = _resolve(uri)
+    folder = uri.removesuffix("/")
+    return sorted(Entry(f"{folder}/{name}", *rest) for name, *rest in bucket.children(path, recursive=True))
+
+
 def block_hosts(uri: str, size: int) -> tuple[int, list[list[str]]]:
     """Returns the length of a file's blocks, and the hosts of each block in its first `size` bytes."""
     system, path = _resolve(uri)
@@ -160,7 +180,7 @@ def block_hosts(uri: str, size: int) -> tuple[int, list[list[str]]]:
 
 
 def open_file(uri: str, expected_version: int = 0) -> BinaryIO:
-    """The file can seek. In the DFS each read is a request, so read megabytes at a time.
+    """The file can seek. In the DFS and S3 each read is a request, so read megabytes at a time.
 
     With a result of `version`, a file that has been replaced since then is refused.
     """
@@ -173,7 +193,7 @@ def open_file(uri: str, expected_version: int = 0) -> BinaryIO:
 
 
 def version(uri: str) -> int:
-    """Changes when a file of the DFS is replaced, but not when it grows. It is 0 for a local file."""
+    """Changes when a file is replaced, but not when it grows. It is 0 for a local file."""
     if uri.startswith("file:"):
         return 0
     system, path = _resolve(uri)
@@ -182,9 +202,24 @@ def version(uri: str) -> int:
 
 
 def create(uri: str) -> BinaryIO:
-    """The folder must exist and the file must not. When `close` has returned, the bytes are durable."""
+    """The folder must exist and the file must not. When `close` has returned, the bytes are durable.
+
+    S3 needs no folder, and replaces an existing object. The new one appears as a whole, at `close`.
+    """
     system, path = _resolve(uri)
-    return io.BufferedWriter(system.create(path), WRITE_BUFFER_BYTES)
+    file = system.create(path)
+    return file if is_s3(uri) else io.BufferedWriter(file, WRITE_BUFFER_BYTES)
+
+
+def copy(source: Entry, target: str) -> None:
+    """Makes `target` as `create` does. Where it can, S3's server copies the bytes itself."""
+    origin, source_path = _resolve(source.uri)
+    system, path = _resolve(target)
+    if is_s3(source.uri) and is_s3(target) and system.can_copy_from(origin, source.size):
+        system.copy_from(origin, source_path, path, source.size)
+        return
+    with open_file(source.uri) as old, create(target) as new:
+        shutil.copyfileobj(old, new, _COPY_BYTES)
 
 
 def read_bytes(uri: str) -> bytes:
@@ -208,7 +243,7 @@ def set_permission(uri: str, permission: int) -> None:
 
 
 def rename(source: str, target: str, replace: bool = False) -> None:
-    """It is atomic. Without `replace` an existing target is a FileExistsError."""
+    """It is atomic, so S3 refuses it. Without `replace` an existing target is a FileExistsError."""
     system, path = _resolve(source)
     system.rename(path, split_uri(target)[1], replace)
 

@@ -1,0 +1,69 @@
+"""Which settings this process uses for a bucket. The program looks them up, and its tasks get them with their functions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from functools import partial
+
+from tusk._tables.files import s3_settings
+from tusk._tables.files.s3_settings import Lookup, S3Settings
+from tusk.context import SparkContext
+from tusk.sql import SparkSession
+
+SCHEMES = ("s3a", "s3", "s3n")
+_PREFIXES = tuple(f"{scheme}://" for scheme in SCHEMES)
+
+_received: dict[str, S3Settings] = {}  # By bucket.
+_without_context: Lookup = {}.get
+
+
+def is_s3(uri: str) -> bool:
+    return uri.startswith(_PREFIXES)
+
+
+def bucket_of(uri: str) -> str:
+    return uri.split("/", 3)[2]
+
+
+def configure(lookup: Lookup) -> None:
+    """Gives Hadoop's keys to a process that has no SparkContext."""
+    global _without_context
+    _without_context = lookup
+
+
+def take_options(uris: Iterable[str], options: Mapping[str, str]) -> None:
+    """Keys among a reader's or writer's options stay with the bucket, as they do in Hadoop's cache of file systems."""
+    keys = {key.lower(): value for key, value in options.items() if key.lower().startswith("fs.s3")}
+    context = SparkContext._active_spark_context
+    if keys and context:
+        context._hadoop.bucket_options.update({bucket_of(uri): keys for uri in uris if is_s3(uri)})
+
+
+def _of_program(context: SparkContext, bucket: str, key: str) -> str | None:
+    options = context._hadoop.bucket_options.get(bucket, {})
+    session = SparkSession.getActiveSession()
+    conf = session.conf if session else context._conf
+    prefixed = f"spark.hadoop.{key}"
+    changed = conf.get(prefixed) if conf.get(prefixed) != context._conf.get(prefixed) else None
+    return options.get(key.lower()) or conf.get(key) or changed or context._hadoop.get(key)
+
+
+def settings(bucket: str) -> S3Settings:
+    if context := SparkContext._active_spark_context:
+        return s3_settings.of_bucket(bucket, partial(_of_program, context, bucket))
+    return _received.get(bucket) or s3_settings.of_bucket(bucket, _without_context)
+
+
+class Access:
+    """The process that unpickles this can use the buckets of `uris`, with the settings at the time of pickling."""
+
+    def __init__(self, uris: Iterable[str]) -> None:
+        self._buckets = {bucket_of(uri) for uri in uris if is_s3(uri)}
+
+    def __getstate__(self) -> tuple[dict[str, S3Settings]]:
+        return ({bucket: settings(bucket) for bucket in self._buckets},)
+
+    def __setstate__(self, state: tuple[dict[str, S3Settings]]) -> None:
+        (by_bucket,) = state
+        self._buckets = set(by_bucket)
+        _received.update(by_bucket)
