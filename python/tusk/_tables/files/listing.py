@@ -21,7 +21,8 @@ from tusk._tables.value_text import time_zone
 
 # This option has the partition columns of a table of the catalog, with NUL between them.
 DECLARED_COLUMNS = "partitioncolumns"
-_GLOB = re.compile(r"[{}\[\]*?\\]")
+GLOB = re.compile(r"[{}\[\]*?\\]")
+Root = tuple[Entry, list[Entry]]  # What a path names, with all the files below it.
 
 
 class File(NamedTuple):
@@ -35,6 +36,10 @@ class File(NamedTuple):
 class Listing(NamedTuple):
     files: list[File]
     partition_schema: StructType
+
+    def stored(self, tree: CommittedTree) -> Listing:
+        """Gives the files the URIs at which they can be read while a commit is pending."""
+        return self._replace(files=[File(tree.stored(entry), values) for entry, values in self.files])
 
 
 def _illegal(text: str) -> Exception:
@@ -63,7 +68,7 @@ def _without_braces(pattern: str) -> list[str]:
     return [pattern]
 
 
-def _name_pattern(glob: str) -> re.Pattern:
+def name_pattern(glob: str) -> re.Pattern:
     def translate(token: re.Match) -> str:
         text = token[0]
         if text.startswith("[") and len(text) > 1:
@@ -82,11 +87,11 @@ def _matches(tree: CommittedTree, uri: str) -> list[Entry]:
     found = []
     for pattern in _without_braces(path):
         names = [name for name in pattern.split("/") if name]
-        plain = next((index for index, name in enumerate(names) if _GLOB.search(name)), len(names))
+        plain = next((index for index, name in enumerate(names) if GLOB.search(name)), len(names))
         start = tree.status(f"{system}/" + "/".join(names[:plain]))
         level = [start] if start else []
         for name in names[plain:]:
-            wanted = _name_pattern(name)
+            wanted = name_pattern(name)
             level = [
                 child
                 for entry in level
@@ -100,7 +105,7 @@ def _matches(tree: CommittedTree, uri: str) -> list[Entry]:
 
 def is_pattern(location: str) -> bool:
     """A table's location is one only if it holds nothing itself, and matches other paths."""
-    if not _GLOB.search(location) or fs.children(location):
+    if not GLOB.search(location) or fs.children(location):
         return False
     try:
         return any(entry.uri != location for entry in consistently(partial(_matches, uri=location), location))
@@ -140,8 +145,8 @@ def check_layout(folder: str, found: Sequence[str], declared: Sequence[str]) -> 
         raise analysis_error("CONFLICTING_PARTITION_COLUMN_NAMES", text)
 
 
-def _logged(folder: str, leaves: list[Entry], names: set[str]) -> list[Entry]:
-    if missing := names - {leaf.name for leaf in leaves}:
+def _logged(folder: str, leaves: list[Entry], names: set[str], needs_all: bool) -> list[Entry]:
+    if needs_all and (missing := names - {leaf.name for leaf in leaves}):
         text = f"{min(missing)} is in the stream's log, but has gone from {fs.shown(folder)}. Add /* to read the rest."
         raise error("SparkException", "FAILED_READ_FILE.FILE_NOT_EXIST", text)
     return [leaf for leaf in leaves if leaf.name in names]
@@ -155,23 +160,40 @@ def list_files(
     infers_types: bool = True,
 ) -> Listing:
     """The keys of `options` are in lower case. The types in `given` win over those that the folders' names suggest."""
+    tree, roots = find_roots(uris, options, must_exist)
+    return with_partitions(roots, options, given, infers_types).stored(tree)
+
+
+def find_roots(
+    uris: list[str], options: Mapping[str, str], must_exist: bool, needs_all_logged: bool = True
+) -> tuple[CommittedTree, list[Root]]:
+    """Of a stream's output, it finds only the files in the stream's log."""
 
     def named(tree: CommittedTree, uri: str) -> list[Entry]:
         if DECLARED_COLUMNS not in options or is_pattern(uri):
             return _matches(tree, uri)
         return [entry] if (entry := tree.status(uri)) else []
 
-    def walk(tree: CommittedTree) -> tuple[CommittedTree, list[list[tuple[Entry, list[Entry]]]]]:
+    def walk(tree: CommittedTree) -> tuple[CommittedTree, list[list[Root]]]:
         return tree, [[(root, list(_leaves(tree, root))) for root in named(tree, uri)] for uri in uris]
 
     logged = stream_logs.logged_names(uris[0]) if len(uris) == 1 else None
     tree, matches = consistently(walk, ", ".join(map(fs.shown, uris[:3])))
+    if logged is None and len(uris) == 1 and stream_logs.has_log(uris[0]):  # A stream has begun meanwhile.
+        return find_roots(uris, options, must_exist, needs_all_logged)
     for uri, found in zip(uris, matches):
         if must_exist and not found:
             raise analysis_error("PATH_NOT_FOUND", f"Path does not exist: {fs.shown(uri)}.")
     roots = [pair for found in matches for pair in found]
     if logged is not None:
-        roots = [(root, _logged(root.uri, found, logged)) for root, found in roots]
+        roots = [(root, _logged(root.uri, found, logged, needs_all_logged)) for root, found in roots]
+    return tree, roots
+
+
+def with_partitions(
+    roots: list[Root], options: Mapping[str, str], given: StructType | None, infers_types: bool
+) -> Listing:
+    """Chooses the files that a read takes, and gives each the values in its folders' names."""
     leaves = {leaf.uri: leaf for _, found in roots for leaf in found}
     recursive = options.get("recursivefilelookup", "false").lower()
     if recursive not in ("true", "false"):
@@ -183,7 +205,7 @@ def list_files(
         schema, values = _partitions({fs.parent(uri) for uri in leaves}, bases, given, zone, infers_types)
         declared = options.get(DECLARED_COLUMNS)
         if declared and values:
-            check_layout(uris[0], schema.names, declared.split("\0"))
+            check_layout(roots[0][0].uri, schema.names, declared.split("\0"))
         if declared or values:
             files = [File(leaf, values[fs.parent(uri)]) for uri, leaf in leaves.items() if fs.parent(uri) in values]
         else:
@@ -191,7 +213,7 @@ def list_files(
                 File(leaf, ()) for root, found in roots for leaf in found if root.uri in (leaf.uri, fs.parent(leaf.uri))
             ]
     files = sorted(_filtered(files, options), key=lambda file: file.entry.uri)
-    return Listing([File(tree.stored(entry), values) for entry, values in files], schema)
+    return Listing(files, schema)
 
 
 def _base_folders(roots: list[Entry], options: Mapping[str, str]) -> set[str]:
@@ -261,7 +283,7 @@ def _partitions(
 
 def _filtered(files: list[File], options: Mapping[str, str]) -> list[File]:
     if "pathglobfilter" in options:
-        wanted = _name_pattern(options["pathglobfilter"])
+        wanted = name_pattern(options["pathglobfilter"])
         files = [file for file in files if wanted.fullmatch(file.entry.name)]
     for name, sign in ("modifiedBefore", -1), ("modifiedAfter", 1):
         if (text := options.get(name.lower())) is None:
@@ -277,7 +299,7 @@ def _filtered(files: list[File], options: Mapping[str, str]) -> list[File]:
     return files
 
 
-def _bytes(settings: Mapping[str, str], key: str, default: str) -> int:
+def size_setting(settings: Mapping[str, str], key: str, default: str) -> int:
     match = re.fullmatch(r"(\d+)([kmgtp]?)b?", str(settings.get(key, default)).strip().lower())
     if not match:
         raise _illegal(f"{key} is {settings[key]}, and must be a size such as {default}.")
@@ -289,10 +311,10 @@ def plan_splits(
 ) -> list[list[tuple[Split, tuple]]]:
     """Returns each task's splits with their partition values. The sizes are Spark's; the order is that of `files`."""
     files = [file for file in files if file.entry.size]
-    open_cost = _bytes(settings, "spark.sql.files.openCostInBytes", "4m")
+    open_cost = size_setting(settings, "spark.sql.files.openCostInBytes", "4m")
     tasks = max(int(settings.get("spark.sql.files.minPartitionNum", parallelism)), 1)
     share = sum(file.entry.size + open_cost for file in files) // tasks
-    limit = max(min(_bytes(settings, "spark.sql.files.maxPartitionBytes", "128m"), max(open_cost, share)), 1)
+    limit = max(min(size_setting(settings, "spark.sql.files.maxPartitionBytes", "128m"), max(open_cost, share)), 1)
     partitions: list[list[tuple[Split, tuple]]] = []
     filled = 0
     for entry, values in files:

@@ -145,6 +145,7 @@ class Files(Source):
 
     data_schema: T.StructType
     partition_schema: T.StructType
+    _keeps_given_order = False
 
     def __init__(
         self,
@@ -186,7 +187,7 @@ class Files(Source):
         check_names([field.name for field in fields], fold)
         by_name = {fold(field.name): field for field in fields}
         # A partition column that the files also hold keeps its place there, unless the program gives a schema.
-        leading = whole if given is None else self.data_schema
+        leading = whole if given is None or self._keeps_given_order else self.data_schema
         order = {name: at for at, name in enumerate(dict.fromkeys([*map(fold, leading.names), *by_name]))}
         self._output_places = [order[name] for name in by_name]
         self.schema = D.stored(T.StructType([by_name[name] for name in order]), keep_udts=True)
@@ -342,15 +343,20 @@ class Files(Source):
             if translation.placement.freedom(scan) >= Freedom.PARTS:
                 parts = [(number, group) for number, part in parts for group in blocks.by_host(part, self.format)]
             locations = [blocks.location([split for split, _ in part]) for _, part in parts]
-            translation.placement.write_reader(_Reader(self, parts, places, names), locations, columns, out)
+            translation.placement.write_reader(self._reader(parts, places, names), locations, columns, out)
             return False
-        reader = _Reader(self, parts, places, names)
+        reader = self._reader(parts, places, names)
         if not parts or self._fits_inline(splits, target):
             batches = [batch for at in range(len(parts)) for batch in reader(at)]
             write_table(pa.Table.from_batches(batches or [_nulls(columns, names, 0)]), out)
             return True
         write_reader(reader, len(parts), columns, target.tasks, out)
         return False
+
+    def _reader(
+        self, parts: Sequence[tuple[int, Part]], places: Sequence[int], names: Sequence[str]
+    ) -> Callable[[int], Iterator[pa.RecordBatch]]:
+        return _Reader(self, parts, places, names)
 
     def _fits_inline(self, splits: Sequence[Split], target: Target) -> bool:
         if target.on_workers or self._session.executor.forces_path:

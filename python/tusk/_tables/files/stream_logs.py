@@ -1,39 +1,70 @@
-"""The log in which a stream of stock Spark lists its output. Other files in that folder are those of failed batches."""
+"""Reads the log in which a stream lists its output: docs/formats/stream-files.md.
+
+Other files in that folder are those of failed batches.
+"""
 
 from __future__ import annotations
 
 import json
 import re
+from collections.abc import Sequence
 from urllib.parse import unquote
 
 from tusk._tables.errors import error
 from tusk._tables.files import file_systems as fs
+from tusk._tables.files.staging import below
 
 LOG = "_spark_metadata"
+VERSION = b"v1"
+COMPACT = ".compact"
+DAMAGE = (FileNotFoundError, ValueError, KeyError, TypeError, AttributeError)  # What reading a bad log raises.
+_BATCH_NAME = re.compile(r"(\d+)(\.compact)?")
 
 
-def _batches(log: str) -> list[fs.Entry]:
+def has_log(folder: str) -> bool:
+    return fs.status(below(folder, LOG)) is not None
+
+
+def batch_files(folder: str) -> dict[int, fs.Entry]:
+    entries = fs.children(below(folder, LOG))
+    return {int(match[1]): entry for entry in entries if (match := _BATCH_NAME.fullmatch(entry.name))}
+
+
+def current_files(batches: dict[int, fs.Entry]) -> list[str]:
     """A compacted batch includes all earlier ones."""
-    found = {
-        int(match[1]): entry for entry in fs.children(log) if (match := re.fullmatch(r"(\d+)(\.compact)?", entry.name))
-    }
-    first = max((number for number, entry in found.items() if entry.name.endswith(".compact")), default=0)
-    return [found[number] for number in range(first, max(found, default=-1) + 1)]
+    first = max((number for number, entry in batches.items() if entry.name.endswith(COMPACT)), default=0)
+    return [batches[number].uri for number in range(first, max(batches, default=-1) + 1)]
+
+
+def read_lines(uri: str) -> list[bytes]:
+    """Returns a line of JSON for each file of the output."""
+    version, *lines = fs.read_bytes(uri).splitlines()
+    if version != VERSION:
+        raise ValueError(version)
+    return lines
+
+
+def uris_in(lines: Sequence[bytes]) -> list[str]:
+    return [unquote(json.loads(line)["path"], errors="surrogateescape") for line in lines]
+
+
+def damaged(folder: str) -> Exception:
+    log = fs.shown(below(folder, LOG))
+    text = f"The stream's log {log} is damaged or incomplete. To read all files, add /* to the path."
+    return error("SparkException", "", text)
 
 
 def logged_names(folder: str) -> set[str] | None:
-    """Returns the files' own names, which are unique. The rest of a path is out of date if the folder was moved."""
-    log = f"{folder}/{LOG}"
-    if not fs.status(log):
+    """Returns the files' own names, which no two attempts share. The rest of a path is wrong if the folder was moved."""
+    if not has_log(folder):
         return None
-    names: set[str] = set()
-    try:
-        for batch in _batches(log):
-            version, *lines = fs.read_bytes(batch.uri).decode().splitlines()
-            if version != "v1":
-                raise ValueError(version)
-            names.update(unquote(json.loads(line)["path"].rpartition("/")[2]) for line in lines)
-    except (ValueError, KeyError, TypeError):
-        text = f"The stream's log {fs.shown(log)} is damaged or incomplete. To read all files, add /* to the path."
-        raise error("SparkException", "", text) from None
-    return names
+    batches = batch_files(folder)
+    while True:
+        try:
+            return {uri.rpartition("/")[2] for file in current_files(batches) for uri in uris_in(read_lines(file))}
+        except DAMAGE:
+            # The stream may have added files during the listing, or deleted some after a compaction.
+            earlier = batches
+            batches = batch_files(folder)
+            if batches == earlier:
+                raise damaged(folder) from None

@@ -8,7 +8,7 @@ from pyspark.sql import types as T
 
 from tusk._tables.analysis import projections as P
 from tusk._tables.analysis.columns import columns_of
-from tusk._tables.analysis.frames import Frame
+from tusk._tables.analysis.frames import Field, Frame
 from tusk._tables.analysis.resolver import Resolver
 from tusk._tables.errors import analysis_error, quoted
 from tusk._tables.files import file_systems, stream_logs
@@ -60,19 +60,45 @@ def _folder_text(resolver: Resolver, value: Expr, zone: str | None) -> Expr:
     return resolver.cast(value, D.STRING)
 
 
-def write(
-    session: Host,
-    resolver: Resolver,
-    frame: Frame,
-    format: str,
-    uri: str,
-    options: Mapping[str, str],
-    change: Change,
-    partition_by: Sequence[str],
-) -> list[str]:
-    """Returns the names of the new files, relative to `uri`."""
-    resolver = resolver.within(frame)
-    check_names(frame.names, session.settings.fold)
+class FileOutput:
+    """The rows of a frame, checked for a format and for partition columns."""
+
+    def __init__(
+        self,
+        session: Host,
+        resolver: Resolver,
+        frame: Frame,
+        format: str,
+        options: Mapping[str, str],
+        partition_by: Sequence[str],
+    ) -> None:
+        resolver = resolver.within(frame)
+        check_names(frame.names, session.settings.fold)
+        data, keys = _split_columns(resolver, frame, partition_by)
+        options = {key.lower(): value for key, value in options.items()}
+        self._session = session
+        self.format = format_of(format, options, dict(session.settings))
+        self._schema = D.stored(data.schema, keep_udts=True)
+        self.format.check_writable(self._schema)
+        columns = columns_of(resolver, frame)
+        texts = columns.of([_folder_text(resolver, key.column, options.get("timezone")) for key in keys])
+        self._node = columns.node
+        self._values = [*data.columns, *texts]
+        self._most = int(options.get("maxrecordsperfile") or session.settings["spark.sql.files.maxRecordsPerFile"])
+        self._folders = T.StructType([T.StructField(name, D.STRING) for name in partition_by])
+
+    def stage(self, staging: str, uri: str) -> list[str]:
+        """Writes the files that are meant for `uri`, and returns their names relative to `staging`."""
+        written = write_files(
+            self._session, self._node, self._values, self.format, self._schema, self._folders, staging, self._most, uri
+        )
+        if not written and not self._folders:
+            return [write_empty(staging, self.format, self._schema)]
+        return [name for name, _ in written]
+
+
+def _split_columns(resolver: Resolver, frame: Frame, partition_by: Sequence[str]) -> tuple[Frame, list[Field]]:
+    """Returns the columns of the files, and those of the folders."""
     for name in partition_by:
         if resolver.scope.find(Name((name,))) is None:
             raise analysis_error(
@@ -88,24 +114,28 @@ def write(
         raise analysis_error(
             "INVALID_PARTITION_COLUMN_DATA_TYPE", f"{quoted(bad[0])} has a type that cannot name a folder."
         )
-    options = {key.lower(): value for key, value in options.items()}
-    writer, schema = format_of(format, options, dict(session.settings)), D.stored(data.schema, keep_udts=True)
-    writer.check_writable(schema)
-    if not (change.must_be_new or change.deletion.everything) and file_systems.status(f"{uri}/{stream_logs.LOG}"):
+    return data, keys
+
+
+def write(
+    session: Host,
+    resolver: Resolver,
+    frame: Frame,
+    format: str,
+    uri: str,
+    options: Mapping[str, str],
+    change: Change,
+    partition_by: Sequence[str],
+) -> list[str]:
+    """Returns the names of the new files, relative to `uri`."""
+    output = FileOutput(session, resolver, frame, format, options, partition_by)
+    if not (change.must_be_new or change.deletion.everything) and stream_logs.has_log(uri):
         text = f"{file_systems.shown(uri)} is the output of a stream, so no reader would see these rows."
         raise analysis_error("", f"{text} Write them to another folder.")
-    columns = columns_of(resolver, frame)
-    texts = columns.of([_folder_text(resolver, key.column, options.get("timezone")) for key in keys])
-    most = int(options.get("maxrecordsperfile") or session.settings["spark.sql.files.maxRecordsPerFile"])
-    folders = T.StructType([T.StructField(name, D.STRING) for name in partition_by])
     removed_if_killed = session.executor.removed_if_killed
     with as_write_failure(uri):
         pending = Write(uri, change)
         with removed_if_killed(pending.staging), removed_if_killed(pending.envelope), pending:
             pending.stage()
-            values = [*data.columns, *texts]
-            written = write_files(session, columns.node, values, writer, schema, folders, pending.staging, most, uri)
-            files = [name for name, _ in written]
-            if not files and not keys:
-                files = [write_empty(pending.staging, writer, schema)]
+            files = output.stage(pending.staging, uri)
             return pending.commit(files, marks_success=not session.settings.is_hive)

@@ -1,0 +1,84 @@
+"""The files of one batch as a source, which counts its rows while they are read."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import partial
+
+import pyarrow as pa
+from pyspark.sql import types as T
+
+from tusk._tables.files import file_systems as fs
+from tusk._tables.files.listing import File, Listing
+from tusk._tables.files.locality import Part
+from tusk._tables.files.scans import Files
+from tusk._tables.session import Session
+
+PartReader = Callable[[int], Iterator[pa.RecordBatch]]
+
+
+def _counted(read: PartReader, report: Callable[[int, int], None], part: int) -> Iterator[pa.RecordBatch]:
+    rows = 0
+    for batch in read(part):
+        rows += len(batch)
+        yield batch
+    report(part, rows)
+
+
+def _report_from_task(folder: str, part: int, rows: int) -> None:
+    """A task that runs twice makes the same name twice."""
+    fs.make_folders(f"{folder}/{part}-{rows}")
+
+
+class _RowCounts:
+    """Collects the length of each part of one scan. A copy that is sent to a task reports by the scratch folder."""
+
+    def __init__(self, session: Session, parts: int) -> None:
+        self._session = session
+        self._parts = parts
+        self._counts: dict[int, int] = {}
+        self._folder = ""
+
+    def __call__(self, part: int, rows: int) -> None:
+        self._counts[part] = rows
+
+    def __reduce__(self) -> tuple:
+        self._folder = self._folder or self._session.scratch.new_folder(self)
+        return partial, (_report_from_task, self._folder)
+
+    def total(self) -> int | None:
+        for entry in fs.children(self._folder) if self._folder else ():
+            part, rows = map(int, entry.name.split("-"))
+            self._counts[part] = rows
+        return sum(self._counts.values()) if len(self._counts) == self._parts else None
+
+
+def _within_schema(found: Listing, schema: T.StructType) -> Listing:
+    """Folders that appear after the start cannot add columns to the stream."""
+    kept = [at for at, name in enumerate(found.partition_schema.names) if name in schema.names]
+    files = [File(entry, tuple(values[at] for at in kept)) for entry, values in found.files]
+    return Listing(files, T.StructType([found.partition_schema[at] for at in kept]))
+
+
+class BatchFiles(Files):
+    _keeps_given_order = True
+    _session: Session
+
+    def __init__(
+        self, session: Session, format: str, uri: str, options: Mapping[str, str], schema: T.StructType, found: Listing
+    ) -> None:
+        self._found = _within_schema(found, schema)
+        self._scans: list[_RowCounts] = []
+        super().__init__(session, format, [uri], options, schema)
+
+    def _listed(self, must_exist: bool) -> Listing:
+        return self._found
+
+    def _reader(self, parts: Sequence[tuple[int, Part]], places: Sequence[int], names: Sequence[str]) -> PartReader:
+        counts = _RowCounts(self._session, len(parts))
+        self._scans.append(counts)
+        return partial(_counted, super()._reader(parts, places, names), counts)
+
+    def rows_read(self) -> int | None:
+        """It is None if no query has read to the end, or Sail has read the files itself."""
+        return max((total for scan in self._scans if (total := scan.total()) is not None), default=None)

@@ -1,0 +1,65 @@
+"""cleanSource: deletes or archives the files of a committed batch."""
+
+from __future__ import annotations
+
+import logging
+import time
+
+from tusk._streams.files.source_log import InputFile
+from tusk._tables.files import file_systems as fs
+from tusk._tables.files import listing
+from tusk._tables.files.committed_tree import CommittedTree, consistently
+from tusk._tables.formats.options import bad_option
+
+_logger = logging.getLogger(__name__)
+
+
+def check_archive(source: str, archive: str) -> None:
+    source_system, source_path = fs.split_uri(source)
+    archive_system, archive_path = fs.split_uri(archive)
+    if source_system != archive_system:
+        raise bad_option(f"sourceArchiveDir {fs.shown(archive)} must be on the file system of {fs.shown(source)}.")
+    levels = zip(source_path.split("/"), archive_path.split("/"))
+    if all(listing.name_pattern(glob).fullmatch(name) for glob, name in levels if glob and name):
+        text = f"sourceArchiveDir {fs.shown(archive)} overlaps {fs.shown(source)}, so files could be read again."
+        raise bad_option(f"{text} Choose a folder outside it.")
+
+
+def clean(file: InputFile, archive: str | None) -> bool:
+    """Returns whether the file is gone for good. As in Spark, a failure does not end the query."""
+    try:
+        found = fs.status(file.uri)
+        if not found:
+            return not _is_moved_aside(file.uri)
+        if not file.size:  # Its writer may have only just opened it.
+            return False
+        if InputFile.of(found) != file:
+            _logger.warning("cleanSource keeps %s, which has changed since it was read.", fs.shown(file.uri))
+            return False
+        if archive:
+            _move(file.uri, archive + fs.split_uri(file.uri)[1])
+        else:
+            fs.delete(file.uri, recursive=False)
+        return True
+    except OSError as failure:
+        _logger.warning("cleanSource could not remove %s: %s", fs.shown(file.uri), failure)
+        return False
+
+
+def _is_moved_aside(uri: str) -> bool:
+    """A table's pending commit brings such a file back if it is undone."""
+
+    def exists(tree: CommittedTree) -> bool:
+        return bool(tree.status(fs.parent(uri)) and tree.status(uri))
+
+    return consistently(exists, fs.shown(uri))
+
+
+def _move(uri: str, target: str) -> None:
+    """An earlier file of the same name stays in the archive."""
+    folder, _, name = target.rpartition("/")
+    fs.make_folders(folder)
+    try:
+        fs.rename(uri, target)
+    except FileExistsError:
+        fs.rename(uri, f"{folder}/{time.time_ns()}-{name}")

@@ -1,0 +1,178 @@
+"""A folder, a pattern or a table as a stream: each batch reads the files that are new."""
+
+from __future__ import annotations
+
+import collections
+from collections.abc import Mapping, Sequence
+
+from pyspark.sql import types as T
+
+from tusk._streams.files import cleaner
+from tusk._streams.files.batch_files import BatchFiles
+from tusk._streams.files.options import SourceOptions, required_path
+from tusk._streams.files.source_log import InputFile, SourceLog
+from tusk._streams.files.watcher import Watcher
+from tusk._streams.interfaces import Offset, QueryContext, Stream, StreamReader
+from tusk._tables.analysis.frames import Frame
+from tusk._tables.errors import analysis_error, error, quoted, refusal
+from tusk._tables.files import file_systems as fs
+from tusk._tables.files import listing, stream_logs
+from tusk._tables.files.scans import Files
+from tusk._tables.formats import format_of
+from tusk._tables.formats.options import Options, bad_option
+from tusk._tables.plan.nodes import Source
+from tusk._tables.session import Session
+
+
+class _FilesSoFar(Files):
+    """Gives a stream its schema. A pattern need not match anything yet."""
+
+    def _listed(self, must_exist: bool) -> listing.Listing:
+        must_exist = not listing.GLOB.search(self.uris[0])
+        tree, roots = listing.find_roots(self.uris, self._options, must_exist, needs_all_logged=False)
+        return listing.with_partitions(roots, self._options, self._given, self._infers_partition_types).stored(tree)
+
+
+class FileStream(Stream):
+    def __init__(self, session: Session, format: str, options: Mapping[str, str], schema: T.StructType | None) -> None:
+        self.format = format
+        self.options = {"timezone": session.settings["spark.sql.session.timeZone"], **options}
+        is_text = format_of(format, self.options, session.settings).name == "text"
+        self.uri = session.uri(required_path(options))
+        if "basepath" in options:
+            self.options["basepath"] = session.uri(options["basepath"])
+        if schema is None and not is_text and not Options({}, session.settings).is_on("streaming.schemaInference"):
+            text = "Schema must be specified when creating a streaming source DataFrame."
+            raise bad_option(f"{text} Call schema(), or set spark.sql.streaming.schemaInference to true.")
+        self.schema = _FilesSoFar(session, format, [self.uri], self.options, schema).schema
+
+    def describe(self) -> str:
+        return f"FileStreamSource[{fs.shown(self.uri)}]"
+
+    def open(self, query: QueryContext, folder: str) -> StreamReader:
+        return FileStreamReader(self, query, folder)
+
+
+def table_stream(session: Session, name_parts: Sequence[str], options: Mapping[str, str]) -> Frame:
+    parts = tuple(name_parts)
+    catalog = session.catalog
+    if catalog.temporary(parts):
+        frame = catalog.frame(parts)
+        if not frame.node.is_streaming:
+            text = f"{quoted(*parts)} is not a temp view of streaming logical plan. Read it with spark.read.table."
+            raise analysis_error("", text)
+        return frame.aliased(*parts)
+    table = catalog.table(parts, "readStream.table")
+    if table.links or table.dropped:
+        raise refusal("A stream from a table with dropped partitions, or partitions that have a LOCATION,")
+    merged = {key.lower(): value for key, value in [*table.options.items(), *options.items()]}
+    merged["path"] = catalog.location(table)
+    merged[listing.DECLARED_COLUMNS] = "\0".join(table.partition_by)
+    return Frame.of(FileStream(session, table.format, merged, table.schema)).aliased(*table.parts)
+
+
+def _number(offset: Offset) -> int:
+    return -1 if offset is None else offset["logOffset"]
+
+
+class FileStreamReader(StreamReader):
+    def __init__(self, stream: FileStream, query: QueryContext, folder: str) -> None:
+        self._stream = stream
+        self._session = query.session
+        self._options = SourceOptions(stream.options)
+        self._archive = self._options.archive and query.session.uri(self._options.archive)
+        if self._archive:
+            cleaner.check_archive(stream.uri, self._archive)
+        self._check_cleanable()
+        self._log = SourceLog(folder, self._options)
+        self._watcher = Watcher(stream.uri, stream.options, query.stopping)
+        self._waiting: collections.deque[InputFile] = collections.deque()
+        self._unread_count = 0  # It includes the files that did not fit into the queue.
+        self._uncommitted: dict[int, list[InputFile]] = {}
+        self._committed = -1
+        self._has_fixed_end = False
+        self._is_idle = False
+
+    def _check_cleanable(self) -> None:
+        if self._options.clean_source != "off" and stream_logs.has_log(self._stream.uri):
+            text = f"cleanSource is not supported for {fs.shown(self._stream.uri)}, the output of another stream."
+            raise error("UnsupportedOperationException", "", text)
+
+    def fix_end(self) -> None:
+        self._list_new_files()
+        self._has_fixed_end = True
+
+    def latest_offset(self, start: Offset, is_limited: bool) -> Offset:
+        self._log.require(_number(start))
+        number = _number(start) + 1
+        if number > self._log.latest():  # Otherwise an earlier run has chosen the files.
+            files = self._next_files(is_limited)
+            if not files:
+                return start
+            self._log.add(files)
+            self._uncommitted[number] = files
+        return {"logOffset": number}
+
+    def _list_new_files(self) -> None:
+        files = list(filter(self._log.is_new, self._watcher.list_files()))
+        self._check_cleanable()
+        files.sort(key=lambda file: file.modified_ms, reverse=self._options.latest_first)
+        self._waiting = collections.deque(files)
+        self._unread_count = len(files)
+        self._is_idle = not files
+
+    def _next_files(self, is_limited: bool) -> list[InputFile]:
+        files = self._take(is_limited, is_stale=True)
+        if files or self._has_fixed_end or (self._is_idle and not self._watcher.may_have_changed()):
+            return files
+        self._list_new_files()
+        files = self._take(is_limited, is_stale=False)
+        while len(self._waiting) > (0 if self._options.latest_first else self._options.max_cached_files):
+            self._waiting.pop()
+        return files
+
+    def _take(self, is_limited: bool, is_stale: bool) -> list[InputFile]:
+        """Takes a batch from the queue. Files of an earlier listing may have grown or gone."""
+        files: list[InputFile] = []
+        size = 0
+        while self._waiting:
+            is_full = len(files) >= self._options.max_files or size + self._waiting[0].size > self._options.max_bytes
+            if is_limited and files and is_full:
+                break
+            listed = self._waiting.popleft()
+            self._unread_count -= 1
+            if file := self._watcher.current(listed) if is_stale else listed:
+                files.append(file)
+                size += file.size
+        return files
+
+    def rows(self, start: Offset, end: Offset) -> Source:
+        number = _number(end)
+        if number not in self._uncommitted:
+            # A file that made the last run fail may have been repaired.
+            present = {file.uri: file for file in self._watcher.list_files()}
+            logged = self._log.files(number)
+            self._uncommitted[number] = [present.get(file.uri, file) if file.size else file for file in logged]
+        stream = self._stream
+        found = self._watcher.listing_of(self._uncommitted[number], stream.schema)
+        return BatchFiles(self._session, stream.format, stream.uri, stream.options, stream.schema, found)
+
+    def count(self, session: Session, rows: Source) -> int:
+        assert isinstance(rows, BatchFiles)
+        counted = rows.rows_read()
+        return super().count(session, rows) if counted is None else counted
+
+    def commit(self, end: Offset) -> None:
+        number = _number(end)
+        self._log.require(number)
+        files = self._uncommitted.pop(number, None)
+        if number == self._committed or number < self._log.latest():
+            return
+        if self._options.clean_source != "off" and (files or not self._log.is_cleaned(number)):
+            files = files or self._log.files(number)
+            self._log.mark_cleaned(files, [file.uri for file in files if cleaner.clean(file, self._archive)])
+        self._log.compact_if_due()
+        self._committed = number
+
+    def lag(self) -> str:
+        return "1 file" if self._unread_count == 1 else f"{self._unread_count} files"

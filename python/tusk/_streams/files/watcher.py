@@ -1,0 +1,72 @@
+"""Lists the path of a stream, and tells cheaply when another listing would find nothing new."""
+
+from __future__ import annotations
+
+import threading
+import time
+from collections.abc import Mapping, Sequence
+
+from pyspark.sql import types as T
+
+from tusk._streams.files.source_log import InputFile
+from tusk._tables.files import file_systems as fs
+from tusk._tables.files import listing, stream_logs
+from tusk._tables.files.committed_tree import CommittedTree
+from tusk._tables.files.staging import below
+
+_CLOCK_TICK_SECONDS = 0.05  # Two changes within this time may leave a folder with the same time of modification.
+_IDLE_LISTING_SECONDS = 1
+_IDLE_LISTING_SHARE = 0.02  # A large folder that seems unchanged is listed for at most this share of the time.
+
+
+class Watcher:
+    def __init__(self, uri: str, options: Mapping[str, str], stopping: threading.Event) -> None:
+        self._uri = uri
+        self._options = options
+        self._stopping = stopping
+        self._tree = CommittedTree()
+        self._roots: dict[str, fs.Entry] = {}
+        self._watched: list[str] = []
+        self._statuses: list[fs.Entry | None] = []
+        self._changed_at = self._listed_at = self._next_listing_at = 0.0
+
+    def list_files(self) -> list[InputFile]:
+        self._listed_at = time.monotonic()
+        self._tree, roots = listing.find_roots([self._uri], self._options, must_exist=False, needs_all_logged=False)
+        self._roots = {root.uri: root for root, _ in roots}
+        found = listing.with_partitions(roots, self._options, given=None, infers_types=False)
+        files = [InputFile.of(file.entry) for file in found.files]
+        if stream_logs.has_log(self._uri):
+            self._watched = [below(self._uri, stream_logs.LOG)]
+        else:
+            self._watched = [*getattr(self._tree, "visited", [self._uri]), *(file.uri for file in files if not file.size)]
+        seconds = time.monotonic() - self._listed_at
+        self._next_listing_at = self._listed_at + max(_IDLE_LISTING_SECONDS, seconds / _IDLE_LISTING_SHARE)
+        return files
+
+    def may_have_changed(self) -> bool:
+        """Goes by the folders' times. Some mounts do not keep those, so now and then it says yes anyway."""
+        if not self._uri.startswith(("file:", "hdfs:")):  # S3 has no such times, and charges for each request.
+            self._stopping.wait(self._listed_at + _IDLE_LISTING_SECONDS - time.monotonic())
+            return True
+        statuses = list(map(fs.status, self._watched))
+        now = time.monotonic()
+        if statuses != self._statuses:
+            self._statuses = statuses
+            self._changed_at = now
+        return self._listed_at < self._changed_at + _CLOCK_TICK_SECONDS or now >= self._next_listing_at
+
+    def current(self, file: InputFile) -> InputFile | None:
+        """Returns a file as it is now, or None if it has gone."""
+        found = fs.status(self._tree.stored(file.entry()).uri) or fs.status(file.uri)
+        return InputFile(file.uri, found.size, found.modified_ms) if found else None
+
+    def _root_of(self, file: fs.Entry) -> fs.Entry:
+        uri = file.uri
+        while uri not in self._roots and uri != fs.parent(uri):
+            uri = fs.parent(uri)
+        return self._roots.get(uri, file)
+
+    def listing_of(self, files: Sequence[InputFile], schema: T.StructType) -> listing.Listing:
+        roots = [(self._root_of(entry), [entry]) for entry in map(InputFile.entry, files)]
+        return listing.with_partitions(roots, self._options, schema, infers_types=False).stored(self._tree)
