@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 import time
 
+from tusk._streams.files.moves import move
 from tusk._streams.files.source_log import InputFile
 from tusk._tables.files import file_systems as fs
 from tusk._tables.files import listing
@@ -37,7 +38,7 @@ def clean(file: InputFile, archive: str | None) -> bool:
             _logger.warning("cleanSource keeps %s, which has changed since it was read.", fs.shown(file.uri))
             return False
         if archive:
-            _move(file.uri, archive + fs.split_uri(file.uri)[1])
+            _archive(file.uri, archive + fs.split_uri(file.uri)[1])
         else:
             fs.delete(file.uri, recursive=False)
         return True
@@ -55,11 +56,11 @@ def _is_moved_aside(uri: str) -> bool:
     return consistently(exists, fs.shown(uri))
 
 
-def _move(uri: str, target: str) -> None:
+def _archive(uri: str, target: str) -> None:
     """An earlier file of the same name stays in the archive."""
     folder, _, name = target.rpartition("/")
     fs.make_folders(folder)
     try:
-        fs.rename(uri, target)
+        move(uri, target)
     except FileExistsError:
-        fs.rename(uri, f"{folder}/{time.time_ns()}-{name}")
+        move(uri, f"{folder}/{time.time_ns()}-{name}")

@@ -39,14 +39,17 @@ class Watcher:
         if stream_logs.has_log(self._uri):
             self._watched = [below(self._uri, stream_logs.LOG)]
         else:
-            self._watched = [*getattr(self._tree, "visited", [self._uri]), *(file.uri for file in files if not file.size)]
+            self._watched = [
+                *getattr(self._tree, "visited", [self._uri]),
+                *(file.uri for file in files if not file.size),
+            ]
         seconds = time.monotonic() - self._listed_at
         self._next_listing_at = self._listed_at + max(_IDLE_LISTING_SECONDS, seconds / _IDLE_LISTING_SHARE)
         return files
 
     def may_have_changed(self) -> bool:
         """Goes by the folders' times. Some mounts do not keep those, so now and then it says yes anyway."""
-        if not self._uri.startswith(("file:", "hdfs:")):  # S3 has no such times, and charges for each request.
+        if fs.is_s3(self._uri):  # S3 has no such times, and charges for each request.
             self._stopping.wait(self._listed_at + _IDLE_LISTING_SECONDS - time.monotonic())
             return True
         statuses = list(map(fs.status, self._watched))

@@ -1,0 +1,78 @@
+"""One attempt to write a batch, and the removal of those that failed: docs/formats/stream-files.md."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Sequence
+
+from tusk._streams.files.moves import move
+from tusk._streams.metadata_log import sync_folder
+from tusk._tables.files import file_systems as fs
+from tusk._tables.files import overlap, stream_logs
+from tusk._tables.files.partition_names import folders_above
+from tusk._tables.files.staging import below, delete_trash, walk
+
+ATTEMPTS = ".tusk-stream"
+
+
+class Attempt:
+    def __init__(self, output: str, uuid: str) -> None:
+        self._output = output
+        self._uuid = uuid
+        self.folder = below(output, f"{ATTEMPTS}/{uuid}")
+        self.staging = f"{self.folder}/files"
+        self.draft = f"{self.folder}/draft"
+
+    def targets(self, names: Sequence[str], extension: str) -> dict[str, fs.Entry]:
+        """Returns what each of these staged files will be in the output."""
+        staged = dict(walk(self.staging))
+        targets = {}
+        for number, name in enumerate(sorted(set(names))):
+            if name not in staged:
+                raise FileNotFoundError(f"{name} has gone")
+            folder, slash, _ = name.rpartition("/")
+            uri = below(self._output, f"{folder}{slash}part-{number:05}-{self._uuid}.c000{extension}")
+            targets[name] = staged[name]._replace(uri=uri)
+        return targets
+
+    def publish(self, targets: dict[str, fs.Entry]) -> None:
+        moves = [(f"{self.staging}/{name}", target) for name, target in targets.items()]
+        if fs.is_s3(self._output):
+            overlap.for_each(lambda pair: _copy(*pair), moves)
+            return
+        folders = [below(self._output, name) for name in folders_above(list(targets))]
+        for folder in folders:
+            fs.make_folders(folder)
+        for source, target in moves:
+            fs.rename(source, target.uri)
+        for folder in [*folders, self._output]:
+            sync_folder(folder)
+
+    def abort(self) -> None:
+        """It is safe at any step: after the commit, and while another process is still working on this attempt."""
+        aborted = f"{self.folder}/aborted"
+        with contextlib.suppress(FileNotFoundError, FileExistsError):
+            move(self.draft, aborted)
+        delete_trash(self.staging)
+        if uris := self._own_files(aborted):
+            committed = stream_logs.logged_names(self._output) or set()
+            for uri in uris:
+                if uri.rpartition("/")[2] not in committed:
+                    fs.delete(uri, recursive=False)
+        delete_trash(self.folder)
+
+    def _own_files(self, draft: str) -> list[str]:
+        try:
+            uris = stream_logs.uris_in(stream_logs.read_lines(draft))
+        except stream_logs.DAMAGE:
+            return []  # No file moves before the draft is complete.
+        return [uri for uri in uris if self._uuid in uri and uri.startswith(self._output)]
+
+
+def _copy(source: str, target: fs.Entry) -> None:
+    fs.copy(target._replace(uri=source), target.uri)
+
+
+def abort_all(output: str) -> None:
+    for entry in fs.children(below(output, ATTEMPTS)):
+        Attempt(output, entry.name).abort()

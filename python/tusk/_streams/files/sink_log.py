@@ -1,0 +1,166 @@
+"""Writes _spark_metadata, the list of a stream's output: docs/formats/stream-files.md."""
+
+from __future__ import annotations
+
+import itertools
+import json
+import math
+import time
+from collections.abc import Mapping, Sequence
+from urllib.parse import quote
+
+from tusk._streams.files.moves import move
+from tusk._streams.files.options import duration_ms, positive_integer
+from tusk._streams.interfaces import QueryContext
+from tusk._streams.metadata_log import second_driver, sync_folder
+from tusk._tables.errors import error
+from tusk._tables.files import file_systems as fs
+from tusk._tables.files import stream_logs
+from tusk._tables.files.staging import below
+from tusk._tables.formats.options import Options
+
+_WRITER = "tusk-writer"
+_BLOCK_BYTES = 128 << 20  # Spark requires the field, and does not plan by it.
+
+
+def _now_ms() -> int:
+    return time.time_ns() // 1_000_000
+
+
+def _lines(files: Sequence[fs.Entry]) -> list[bytes]:
+    """All get the same time, so that a batch expires as a whole."""
+    common = {"isDir": False, "modificationTime": _now_ms(), "blockReplication": 1, "blockSize": _BLOCK_BYTES}
+    entries = (
+        {"path": quote(file.uri, "/:=", errors="surrogateescape"), "size": file.size, **common, "action": "add"}
+        for file in files
+    )
+    return [json.dumps(entry, separators=(",", ":")).encode() for entry in entries]
+
+
+def _content(lines: Sequence[bytes]) -> bytes:
+    return b"\n".join([stream_logs.VERSION, *lines])
+
+
+class SinkLog:
+    def __init__(self, output: str, query: QueryContext, options: Mapping[str, str], columns: Sequence[str]) -> None:
+        """`columns` are those of partitionBy."""
+        self._columns = [name.lower() for name in columns]
+        self._output = output
+        self._folder = below(output, stream_logs.LOG)
+        self._query = query
+        setting = Options({}, query.session.settings).setting
+        self._retention_ms = duration_ms("retention", options["retention"]) if "retention" in options else math.inf
+        self._interval = positive_integer("compactInterval", setting("streaming.fileSink.log.compactInterval", "10"))
+        self._retained = positive_integer("minBatchesToRetain", setting("streaming.minBatchesToRetain", "100"))
+        self._delay_ms = duration_ms("cleanupDelay", setting("streaming.fileSink.log.cleanupDelay", "0"))
+        self._deletes = setting("streaming.fileSink.log.deletion", "true").lower() == "true"
+        self._shift = -query.first_batch
+        batches = stream_logs.batch_files(output)
+        self._oldest = min(batches, default=0)
+        self._latest = max(batches, default=-1)
+        self.exists = fs.status(f"{self._folder}/{_WRITER}") is not None
+        if self.exists:
+            self._resume(batches)
+        elif batches:
+            raise self._taken()
+
+    def _conflict(self, what: str) -> Exception:
+        return error("SparkException", "STREAMING_OUTPUT_CONFLICT", f"{fs.shown(self._output)} {what}")
+
+    def _taken(self) -> Exception:
+        return self._conflict(
+            "is the output of a query with another checkpoint. Use that checkpoint, or delete this folder, or choose "
+            "another one."
+        )
+
+    def _resume(self, batches: dict[int, fs.Entry]) -> None:
+        try:
+            writer = json.loads(fs.read_bytes(f"{self._folder}/{_WRITER}"))
+            if writer["query"] != self._query.id:
+                raise self._taken()
+            if writer["partition_by"] != self._columns:
+                raise self._conflict(f"has partitionBy({writer['partition_by']}). Keep that, or choose another folder.")
+            self._shift = writer["shift"]
+            self._interval = writer["compact_interval"]
+            stream_logs.current_files(batches)
+        except stream_logs.DAMAGE:
+            raise stream_logs.damaged(self._output) from None
+        written = self._latest - self._shift
+        committed = self._query.first_batch - 1
+        if written not in (committed, committed + 1):
+            text = f"has {written + 1} batches, and its checkpoint {committed + 1}."
+            raise self._conflict(f"{text} Restore both from the same moment, or choose another folder.")
+
+    def _name(self, number: int) -> str:
+        return f"{number}{stream_logs.COMPACT}" if self._is_compact(number) else str(number)
+
+    def _uri(self, number: int) -> str:
+        return f"{self._folder}/{self._name(number)}"
+
+    def _is_compact(self, number: int) -> bool:
+        return (number + 1) % self._interval == 0
+
+    def has(self, batch_id: int) -> bool:
+        return batch_id + self._shift <= self._latest
+
+    def create(self, draft: str, earlier_files: Sequence[fs.Entry]) -> None:
+        """`draft` is a free name for a folder. Readers go on seeing the earlier files."""
+        fs.make_folders(draft)
+        names = [_WRITER]
+        if earlier_files:
+            names.append(self._name(0))
+            fs.write_bytes(f"{draft}/{self._name(0)}", _content(_lines(earlier_files)))
+            self._latest = 0
+            self._shift += 1
+        writer = {
+            "query": self._query.id,
+            "shift": self._shift,
+            "compact_interval": self._interval,
+            "partition_by": self._columns,
+        }
+        fs.write_bytes(f"{draft}/{_WRITER}", json.dumps(writer).encode())
+        sync_folder(draft)
+        try:
+            if fs.is_s3(draft) or stream_logs.has_log(self._output):
+                for name in names:
+                    move(f"{draft}/{name}", f"{self._folder}/{name}")
+            else:
+                fs.rename(draft, self._folder)
+        except FileExistsError:
+            raise self._taken() from None
+        self.exists = True
+
+    def write_draft(self, draft: str, files: Sequence[fs.Entry]) -> None:
+        if self._latest >= 0 and not fs.status(self._uri(self._latest)):
+            raise self._conflict("was deleted or overwritten while this query was writing to it. Start it again.")
+        earlier = self._retained_lines() if self._is_compact(self._latest + 1) else []
+        fs.write_bytes(draft, _content([*earlier, *_lines(files)]))
+
+    def _retained_lines(self) -> list[bytes]:
+        numbers = range(max(self._latest + 1 - self._interval, 0), self._latest + 1)
+        oldest_ms = _now_ms() - self._retention_ms
+        try:
+            lines = [line for number in numbers for line in stream_logs.read_lines(self._uri(number))]
+            # They are in the order of their times, so only the expired ones need parsing.
+            return list(itertools.dropwhile(lambda line: json.loads(line)["modificationTime"] < oldest_ms, lines))
+        except stream_logs.DAMAGE:
+            raise stream_logs.damaged(self._output) from None
+
+    def commit(self, draft: str) -> None:
+        target = self._uri(self._latest + 1)
+        try:
+            move(draft, target)
+        except FileExistsError:
+            raise second_driver(target) from None
+        sync_folder(self._folder)
+        self._latest += 1
+
+    def purge(self) -> None:
+        """Keeps what a reader needs who has begun at any of the last minBatchesToRetain batches."""
+        first_needed = (self._latest + 1 - self._retained) // self._interval * self._interval - 1
+        while self._deletes and self._oldest < first_needed:
+            uri = self._uri(self._oldest)
+            if self._delay_ms and (found := fs.status(uri)) and found.modified_ms > _now_ms() - self._delay_ms:
+                return
+            fs.delete(uri)
+            self._oldest += 1
