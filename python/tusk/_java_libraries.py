@@ -6,12 +6,25 @@ import os
 import re
 from collections.abc import Iterable
 
+# How the names of the artifacts begin, with those of the libraries that they need.
+_ARTIFACTS = (
+    "graphframes",
+    # Databases
+    "postgresql redshift-?jdbc mysql-connector mariadb-java-client sqlite-jdbc checker-qual",
+    # S3
+    r"hadoop-aws hadoop-common hadoop-client hadoop-cloud-storage spark-hadoop-cloud aws-java-sdk bundle\b jets3t",
+    "wildfly-openssl analyticsaccelerator-s3",
+    # Kafka and Avro
+    "spark-sql-kafka spark-streaming-kafka spark-token-provider-kafka kafka-clients kafka_2 commons-pool2 spark-avro",
+    "spark-tags lz4-java snappy-java zstd-jni slf4j-api",
+)
+_ARTIFACT = rf"({'|'.join(' '.join(_ARTIFACTS).split())})[\w.-]*"
 # Maven's coordinates, or a jar's name. In Ivy's cache that begins with the group.
-_GRAPHFRAMES = re.compile(r"(io\.)?graphframes(:graphframes[\w.-]*:[\w.-]+|[\w.-]*\.jar)")
+_BUILT_IN = re.compile(rf"[\w.-]+:{_ARTIFACT}:[\w.-]+|([a-z0-9.]+_)?{_ARTIFACT}\.jar", re.IGNORECASE)
 
 
 def is_built_in(library: str) -> bool:
-    return bool(_GRAPHFRAMES.fullmatch(os.path.basename(library.strip())))
+    return bool(_BUILT_IN.fullmatch(os.path.basename(library.strip())))
 
 
 def unsupported(lists: Iterable[str]) -> str:

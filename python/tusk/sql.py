@@ -14,12 +14,14 @@ from tusk.errors import PySparkRuntimeError, needs_spark
 __all__ = ["HiveContext", "Row", "SQLContext", "SparkSession"]
 
 # What PySpark's SparkSession has beyond this file. Any other name is a typing error.
-_OF_TABLES = "_client _parse_ddl catalog client createDataFrame emptyDataFrame range read sql table tvf udf".split()
+_OF_TABLES = (
+    "_client _parse_ddl catalog client createDataFrame emptyDataFrame range read readStream sql streams table tvf udf"
+).split()
 _ONLY_IN_SPARK = (
     "_jsparkSession addArtifact addArtifacts addTag clearProgressHandlers clearTags "
     "copyFromLocalToFs dataSource "
-    "getTags interruptAll interruptOperation interruptTag profile readStream registerJavaFunction "
-    "registerProgressHandler removeProgressHandler removeTag streams udtf"
+    "getTags interruptAll interruptOperation interruptTag profile registerJavaFunction "
+    "registerProgressHandler removeProgressHandler removeTag udtf"
 ).split()
 
 
@@ -98,11 +100,15 @@ class SparkSession:
     def _tables(self) -> Any:
         from tusk._tables.start import start
 
-        with SparkContext._lock:
-            # A notebook's `spark` follows its `sc` to a new context.
-            if vars(self).get("_started", [None])[0] is not self.sparkContext._link:
-                self._started = self.sparkContext._link, start(self)
-            return self._started[1]
+        def has_started() -> bool:
+            """A notebook's `spark` follows its `sc` to a new context."""
+            return vars(self).get("_started", [None])[0] is self.sparkContext._link
+
+        if not has_started():  # A context that stops holds the lock while it waits for the threads of streams.
+            with SparkContext._lock:
+                if not has_started():
+                    self._started = self.sparkContext._link, start(self)
+        return self._started[1]
 
     @classmethod
     def getActiveSession(cls) -> SparkSession | None:

@@ -87,6 +87,7 @@ class Stream(Source):
     """The leaf of a streaming DataFrame. Several queries may read it. Its description holds no secret."""
 
     is_streaming = True
+    kind = "files"  # The checkpoint records it, since the offsets of one kind mean nothing to another.
 
     def open(self, query: QueryContext, folder: str) -> StreamReader:
         """`folder` is the reader's own, below the checkpoint. It may not exist yet."""
@@ -98,6 +99,11 @@ class Stream(Source):
     def prepare(self, session: Any) -> None:
         text = f"Queries with streaming sources must be executed with writeStream.start(); {self.describe()}"
         raise analysis_error("", text)
+
+
+def reject_schema(format: str, schema: T.StructType | None) -> None:
+    if schema is not None:
+        raise analysis_error("", f"The source {format} has a fixed schema: remove the call of schema().")
 
 
 class Destination(NamedTuple):

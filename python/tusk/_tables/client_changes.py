@@ -10,6 +10,7 @@ import copy
 import functools
 import inspect
 import operator
+import pkgutil
 import threading
 import warnings
 from collections.abc import Callable
@@ -36,7 +37,7 @@ from pyspark.sql.connect.readwriter import DataFrameReader
 from pyspark.sql.connect.session import SparkSession as ConnectSession
 
 import tusk.sql
-from tusk._tables.errors import refusal
+from tusk._tables.errors import analysis_error, refusal
 from tusk._tables.java_maps import in_sparks_order
 from tusk._tables.python_functions import dumps_for_sail
 from tusk._tables.python_rows import RowsConversion
@@ -188,6 +189,7 @@ def _repr_html_(self: Any) -> str | None:
 
 @_replaces(DataFrame)
 def persist(self: Any, storageLevel: StorageLevel = LEVELS["MEMORY_AND_DISK_DESER"]) -> DataFrame:
+    _check_no_stream(self, "cache")
     self._session.tables.caches.keep(_frame(self), storageLevel)
     return self
 
@@ -208,7 +210,7 @@ def checkpoint(self: Any, eager: bool = True, storageLevel: StorageLevel | None 
     return self._session.data_frame(self._session.tables.checkpoint(_frame(self)))
 
 
-DataFrame.localCheckpoint, DataFrame.isStreaming = checkpoint, False
+DataFrame.localCheckpoint = checkpoint
 DataFrame.registerTempTable = DataFrame.createOrReplaceTempView
 
 
@@ -256,6 +258,7 @@ def inputFiles(self: Any) -> list[str]:
 def rdd(self: Any) -> RDD:
     from tusk._tables.bridges import rdd_of
 
+    _check_no_stream(self, "rdd")
     return rdd_of(self._session.tables, _frame(self))
 
 
@@ -289,7 +292,29 @@ def _refused(what: str) -> Callable[..., NoReturn]:
     return refuse
 
 
-DataFrame.pandas_api, DataFrame.writeStream = _refused("The pandas API on Spark"), property(_refused("Streaming"))
+DataFrame.pandas_api = _refused("The pandas API on Spark")
+
+
+@_replaces(DataFrame, property)
+def isStreaming(self: Any) -> bool:
+    return _frame(self).node.is_streaming
+
+
+@_replaces(DataFrame, property)
+def writeStream(self: Any) -> Any:
+    return pkgutil.resolve_name("tusk._streams.readwriter:DataStreamWriter")(self)
+
+
+def _check_no_stream(df: Any, method: str) -> None:
+    if df.isStreaming:
+        text = f"The method `{method}` can not be called on streaming Dataset/DataFrame. Call it in foreachBatch."
+        raise analysis_error("CALL_ON_STREAMING_DATASET_UNSUPPORTED", text)
+
+
+@_replaces(DataFrame, property)
+def write(self: Any) -> Any:
+    _check_no_stream(self, "write")
+    return write.original.fget(self)
 
 
 @_replaces(GroupedData)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import functools
+import pkgutil
 from collections.abc import Iterator
 from typing import Any
 
@@ -151,9 +153,11 @@ class ConnectSession(SparkSession):
 
     @property
     def readStream(self) -> Any:
-        raise refusal("Streaming")
+        return pkgutil.resolve_name("tusk._streams.readwriter:DataStreamReader")(self)
 
-    streams = readStream
+    @functools.cached_property
+    def streams(self) -> Any:
+        return pkgutil.resolve_name("tusk._streams.manager:StreamingQueryManager")(self)
 
     @property
     def udtf(self) -> Any:

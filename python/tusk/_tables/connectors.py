@@ -22,6 +22,7 @@ from tusk.errors import PySparkRuntimeError
 PartitionReader = Callable[[int], Iterable[pa.RecordBatch]]
 
 _MODULES = {
+    "console": "tusk._streams.sinks.console",
     "jdbc": "tusk._jdbc.connector",
     "org.apache.spark.sql.jdbc": "tusk._jdbc.connector",
     "kafka": "tusk._kafka.connector",

@@ -19,6 +19,7 @@ import pyarrow as pa
 from pyspark.sql.connect import proto
 
 from tusk._driver import settings as keys
+from tusk._driver.jobs import DESCRIPTION
 from tusk._driver.lineage import call_site
 from tusk._tables import explain, spool
 from tusk._tables.errors import InternalError
@@ -159,6 +160,10 @@ class Executor:
     def stop(self) -> None:
         for server in reversed(self._servers.values()):
             server.stop()
+
+    def cancel_queries_of(self, thread: threading.Thread) -> None:
+        for server in list(self._servers.values()):
+            server.cancel_queries_of(thread)
 
     @contextlib.contextmanager
     def removed_if_killed(self, uri: str) -> Iterator[None]:
@@ -332,9 +337,8 @@ class Executor:
             if target.on_workers
             else f"on this machine, in {target.tasks} task{'s' * (target.tasks > 1)}"
         )
-        link.tell(
-            "query", number, str(call_site()), text, explain.logical_plan(node, numbers(columns)), "running", 0, place
-        )
+        name = self._session.context.getLocalProperty(DESCRIPTION) or str(call_site())
+        link.tell("query", number, name, text, explain.logical_plan(node, numbers(columns)), "running", 0, place)
         state = "succeeded"
         try:
             yield

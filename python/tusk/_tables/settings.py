@@ -49,6 +49,13 @@ DEFAULTS = {
         "sources.default": "parquet",
         "sources.partitionColumnTypeInference.enabled": "true",
         "sources.partitionOverwriteMode": "STATIC",
+        "streaming.minBatchesToRetain": "100",
+        "streaming.noDataMicroBatches.enabled": "true",
+        "streaming.noDataProgressEventInterval": "10000ms",
+        "streaming.numRecentProgressUpdates": "100",
+        "streaming.pollingDelay": "10ms",
+        "streaming.stopActiveRunOnRestart": "true",
+        "streaming.stopTimeout": "0",
         "timestampNanosTypes.enabled": "false",
         "timestampType": "TIMESTAMP_LTZ",
         "warehouse.dir": "spark-warehouse",
@@ -113,7 +120,7 @@ class Settings(Mapping[str, str]):
         return self._values[key] if key in self._values else self._defaults[key]
 
     def __iter__(self) -> Iterator[str]:
-        return iter({**self._defaults, **{key: "" for key in self._values if key.startswith("spark.sql.")}})
+        return iter({**self._defaults, **{key: "" for key in list(self._values) if key.startswith("spark.sql.")}})
 
     def __len__(self) -> int:
         return sum(1 for _ in self)

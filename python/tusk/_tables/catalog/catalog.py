@@ -7,7 +7,7 @@ import dataclasses
 import re
 import threading
 import weakref
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from typing import Any
 
@@ -94,9 +94,7 @@ def _rewritten(resolver: Resolver, frame: Frame, templates: dict[str, str]) -> F
     """`templates` has an SQL expression of $0 for each column that changes."""
     if not templates:
         return frame
-    items = [
-        P.Item(resolver.sql(templates.get(f.name, "$0"), f.column), [f.name], f.metadata) for f in frame.fields
-    ]
+    items = [P.Item(resolver.sql(templates.get(f.name, "$0"), f.column), [f.name], f.metadata) for f in frame.fields]
     return P.project(resolver, frame, items)
 
 
@@ -145,6 +143,22 @@ class Catalog:
         """The views that this thread is planning, the innermost last."""
         return vars(self._thread).setdefault("views", [])
 
+    @property
+    def _own_views(self) -> dict[str, View]:
+        return getattr(self._thread, "own_views", {})
+
+    @contextlib.contextmanager
+    def keeping_own_views(self) -> Iterator[None]:
+        """Within it, the temporary views that this thread makes are not replaced for it by those of other threads.
+
+        Spark gives each streaming query a session of its own, so programs use one name for the batches of several.
+        """
+        self._thread.own_views = {}
+        try:
+            yield
+        finally:
+            del self._thread.own_views
+
     def database_name(self, parts: Parts) -> str:
         if len(parts) == 2 and parts[0].lower() == CATALOG:
             parts = parts[1:]
@@ -175,7 +189,9 @@ class Catalog:
         return self.views if len(parts) == 1 else self.global_views if parts[0].lower() == GLOBAL else {}
 
     def temporary(self, parts: Parts) -> View | None:
-        return self.views_for(parts).get(self.session.settings.fold(parts[-1]))
+        key = self.session.settings.fold(parts[-1])
+        own = self._own_views.get(key) if len(parts) == 1 else None
+        return own or self.views_for(parts).get(key)
 
     def table(self, parts: Parts, operation: str) -> Table:
         """Views are errors here."""
@@ -347,11 +363,15 @@ class Catalog:
             del views[key]
             views.update({key: old} if old else {})
             raise
+        if not is_global:
+            self._own_views[key] = view
         if old and old.frame and old.frame.node is not frame.node:
             self.session.caches.drop(old.frame)
 
     def drop_view(self, parts: Parts) -> bool:
-        view = self.views_for(parts).pop(self.session.settings.fold(parts[-1]), None)
+        key = self.session.settings.fold(parts[-1])
+        own = self._own_views.pop(key, None) if len(parts) == 1 else None
+        view = self.views_for(parts).pop(key, own)
         if view and view.frame:
             self.session.caches.drop(view.frame)
         return view is not None

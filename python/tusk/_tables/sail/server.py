@@ -386,6 +386,7 @@ class Server:
         request = self._request("ExecutePlanRequest", operation_id=operation, plan={"root": relation})
         request.request_options.add().reattach_options.reattachable = True  # Only then Sail marks the result's end.
         call = self._stub.ExecutePlan(request)
+        call.thread = threading.current_thread()
         self._running[call] = []
         if self._workers and (failure := self._workers.failure):  # It may have come before the call was listed.
             self._fail_queries(failure)
@@ -435,11 +436,15 @@ class Server:
                 with contextlib.suppress(grpc.RpcError, ValueError):
                     self._stub.Interrupt(interrupt, timeout=BRIEF_CALL_SECONDS)
 
-    def _fail_queries(self, failure: Exception) -> None:
+    def cancel_queries_of(self, thread: threading.Thread) -> None:
+        self._fail_queries(SparkException("The query was cancelled"), thread)
+
+    def _fail_queries(self, failure: Exception, thread: threading.Thread | None = None) -> None:
         """Takes no lock, since the thread that holds it may be waiting for one of these queries."""
         for call, reasons in self._running.copy().items():
-            reasons.append(failure)
-            call.cancel()
+            if thread in (None, call.thread):
+                reasons.append(failure)
+                call.cancel()
 
 
 @contextlib.contextmanager

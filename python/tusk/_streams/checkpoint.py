@@ -1,0 +1,98 @@
+"""A query's checkpoint: its id, the batches that it has planned, and those that it has committed.
+
+docs/formats/stream-checkpoint.md has the files.
+"""
+
+from __future__ import annotations
+
+import uuid
+from collections.abc import Sequence
+from typing import Any, NamedTuple
+
+from tusk._streams import metadata_log
+from tusk._streams.interfaces import Batch, Offset
+from tusk._streams.metadata_log import MetadataLog, damaged
+from tusk._tables.errors import analysis_error
+from tusk._tables.files import file_systems
+
+
+class PlannedBatch(NamedTuple):
+    batch: Batch
+    offsets: list[Offset]  # Where it ends, for each source.
+
+
+class Commit(NamedTuple):
+    next_watermark_ms: int
+    state: Any
+
+
+class Checkpoint:
+    """Opening it takes it over: a driver that still runs on it fails at its next step."""
+
+    def __init__(self, uri: str, source_kinds: Sequence[str], batches_kept: int) -> None:
+        self.uri = uri
+        self.run_id = str(uuid.uuid4())
+        self.query_id = self._identify(list(source_kinds))
+        metadata_log.write_record(f"{uri}/owner", self.run_id, replace=True)
+        self._batches_kept = max(batches_kept, 2)
+        # In this order, a driver that still runs cannot make a commit appear without its offsets.
+        self._commits = MetadataLog(f"{uri}/commits")
+        self._offsets = MetadataLog(f"{uri}/offsets")
+        self.committed = PlannedBatch(Batch(-1, 0, 0, 0), [None] * len(source_kinds))
+        self.last_commit = Commit(0, None)
+        self.pending: PlannedBatch | None = None
+        self._recover()
+
+    def _identify(self, source_kinds: list[str]) -> str:
+        uri = f"{self.uri}/metadata"
+        if not {"metadata", "offsets", "commits"}.intersection(metadata_log.open_folder(self.uri)):
+            metadata_log.write_record(uri, {"id": str(uuid.uuid4()), "sources": source_kinds})
+        metadata = metadata_log.read_record(uri)
+        if metadata["sources"] != source_kinds:
+            raise analysis_error(
+                "",
+                f"The checkpoint {file_systems.shown(self.uri)} is that of a query with the sources "
+                f"{metadata['sources']}, and this one has {source_kinds}. Give it another checkpointLocation.",
+            )
+        return metadata["id"]
+
+    def _recover(self) -> None:
+        last = self._commits.latest()
+        if self._offsets.latest() > last + 1:
+            raise damaged(self._commits.uri(self._offsets.latest() - 1), "is missing")
+        if last >= 0:
+            self.committed = self._read_planned(last)
+            self.last_commit = Commit(**self._commits.get(last))
+        if self._offsets.latest() > last:
+            self.pending = self._read_planned(last + 1)
+
+    def _read_planned(self, number: int) -> PlannedBatch:
+        record = self._offsets.get(number)
+        offsets = record.pop("offsets")
+        if record["id"] != number:
+            raise damaged(self._offsets.uri(number))
+        return PlannedBatch(Batch(**record), offsets)
+
+    def check_owner(self) -> None:
+        uri = f"{self.uri}/owner"
+        if metadata_log.read_record(uri) != self.run_id:
+            raise metadata_log.second_driver(uri)
+
+    def plan(self, offsets: list[Offset], timestamp_ms: int) -> None:
+        """Makes the next batch `pending`."""
+        previous = self.committed.batch
+        batch = Batch(previous.id + 1, timestamp_ms, self.last_commit.next_watermark_ms, previous.watermark_ms)
+        self._offsets.add(batch.id, {**batch._asdict(), "offsets": offsets})
+        self.pending = PlannedBatch(batch, offsets)
+
+    def commit(self, commit: Commit) -> None:
+        """Makes the pending batch the `committed` one."""
+        assert self.pending
+        number = self.pending.batch.id
+        self.check_owner()
+        self._commits.add(number, commit._asdict())
+        self.committed = self.pending
+        self.last_commit = commit
+        self.pending = None
+        for log in (self._commits, self._offsets):
+            log.purge(number + 1 - self._batches_kept)

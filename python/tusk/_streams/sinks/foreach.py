@@ -1,0 +1,42 @@
+"""The sinks that call a user's function."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from tusk._streams.interfaces import QueryContext, Sink
+from tusk._tables.analysis.frames import Frame
+from tusk._tables.bridges import rdd_of
+
+
+class ForeachBatchSink(Sink):
+    """The function runs in the program's process, so it may change the program's variables."""
+
+    def __init__(self, function: Callable[[Any, int], Any], query: QueryContext) -> None:
+        self._function = function
+        self._client = query.spark._tables
+        self._catalog = query.session.catalog
+
+    def describe(self) -> str:
+        return "ForeachBatchSink"
+
+    def add_batch(self, batch_id: int, output: Frame) -> int:
+        with self._catalog.keeping_own_views():
+            self._function(self._client.data_frame(output), batch_id)
+        return -1
+
+
+class ForeachSink(Sink):
+    """The function runs in tasks, and gets a partition's number and its rows."""
+
+    def __init__(self, function: Callable[[int, Iterator[Any]], Iterator[Any]], query: QueryContext) -> None:
+        self._function = function
+        self._session = query.session
+
+    def describe(self) -> str:
+        return "ForeachSink"
+
+    def add_batch(self, batch_id: int, output: Frame) -> int:
+        rdd_of(self._session, output).mapPartitionsWithIndex(self._function).collect()
+        return -1
