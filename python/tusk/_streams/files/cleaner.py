@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import logging
+import sys
 import time
 
 from tusk._streams.files.moves import move
@@ -12,7 +12,6 @@ from tusk._tables.files import listing
 from tusk._tables.files.committed_tree import CommittedTree, consistently
 from tusk._tables.formats.options import bad_option
 
-_logger = logging.getLogger(__name__)
 
 
 def check_archive(source: str, archive: str) -> None:
@@ -35,7 +34,7 @@ def clean(file: InputFile, archive: str | None) -> bool:
         if not file.size:  # Its writer may have only just opened it.
             return False
         if InputFile.of(found) != file:
-            _logger.warning("cleanSource keeps %s, which has changed since it was read.", fs.shown(file.uri))
+            _warn_kept(file, "it has changed since it was read")
             return False
         if archive:
             _archive(file.uri, archive + fs.split_uri(file.uri)[1])
@@ -43,8 +42,12 @@ def clean(file: InputFile, archive: str | None) -> bool:
             fs.delete(file.uri, recursive=False)
         return True
     except OSError as failure:
-        _logger.warning("cleanSource could not remove %s: %s", fs.shown(file.uri), failure)
+        _warn_kept(file, str(failure))
         return False
+
+
+def _warn_kept(file: InputFile, why: str) -> None:
+    print(f"warning: cleanSource has not removed {fs.shown(file.uri)}: {why}", file=sys.stderr)
 
 
 def _is_moved_aside(uri: str) -> bool:

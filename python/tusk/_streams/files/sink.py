@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import contextlib
-import logging
+import sys
 import uuid
 from collections.abc import Iterator
 
@@ -22,13 +22,12 @@ from tusk._tables.files.writes import FileOutput
 from tusk._tables.files.writing import as_write_failure
 
 _EXTENSIONS = {"avro", "csv", "json", "libsvm", "orc", "parquet", "txt"}
-_logger = logging.getLogger(__name__)
 
 
 class FileSink(Sink):
     def __init__(self, query: QueryContext, destination: Destination) -> None:
         self._session = session = query.session
-        self._checkpoint = query.checkpoint
+        self._checkpoint_files = [f"{query.checkpoint}/{name}" for name in ("metadata", "owner")]
         self._format = destination.format or session.settings["spark.sql.sources.default"]
         self._options = destination.options
         self._partition_by = destination.partition_by
@@ -107,7 +106,7 @@ class FileSink(Sink):
         kept, hidden = [], []
         for file in (file for _, files in roots for file in files):
             columns = [partition_names.split(name)[0] for name in file.uri[len(self._uri) :].split("/")[1:-1]]
-            if not all(columns) or file.uri == f"{self._checkpoint}/metadata":
+            if not all(columns) or file.uri in self._checkpoint_files:
                 continue  # It belongs to something else in this folder, such as the checkpoint.
             if self._table or (file.name.startswith("part-") and _kinds(file.name) == _kinds(extension)):
                 listing.check_layout(self._uri, columns, self._partition_by)
@@ -115,7 +114,7 @@ class FileSink(Sink):
             else:
                 hidden.append(fs.shown(file.uri))
         if hidden:
-            _logger.warning("%s is in a stream's output, so reads of that folder will skip it from now on.", hidden[0])
+            print(f"warning: {hidden[0]} is in a stream's output, so reads of that folder skip it", file=sys.stderr)
         return kept
 
     def close(self) -> None:
