@@ -13,15 +13,15 @@ from pyspark.sql.types import StringType, StructField, StructType
 
 from tusk._tables.errors import analysis_error, error
 from tusk._tables.files import file_systems as fs
-from tusk._tables.files import partition_names, stream_logs
+from tusk._tables.files import globs, partition_names, stream_logs
 from tusk._tables.files.committed_tree import CommittedTree, consistently
 from tusk._tables.files.file_systems import Entry
+from tusk._tables.files.globs import GLOB
 from tusk._tables.formats.base import Format, Split
 from tusk._tables.value_text import time_zone
 
 # This option has the partition columns of a table of the catalog, with NUL between them.
 DECLARED_COLUMNS = "partitioncolumns"
-GLOB = re.compile(r"[{}\[\]*?\\]")
 Root = tuple[Entry, list[Entry]]  # What a path names, with all the files below it.
 
 
@@ -50,57 +50,18 @@ def is_hidden(name: str) -> bool:
     return (name.startswith("_") and "=" not in name) or name.startswith(".") or name.endswith("._COPYING_")
 
 
-def _without_braces(pattern: str) -> list[str]:
-    """Returns one pattern for each alternative of each {a,b}."""
-    depth, marks = 0, []
-    for token in re.finditer(r"\\.|\[[^\]]*\]|[{},]", pattern):
-        depth += token[0] == "{"
-        if depth == 1 and token[0] in "{,}":
-            marks.append(token.start())
-        if depth and token[0] == "}":
-            depth -= 1
-            if not depth:
-                head, tail = pattern[: marks[0]], pattern[token.end() :]
-                choices = (pattern[start + 1 : end] for start, end in zip(marks, marks[1:]))
-                return [one for choice in choices for one in _without_braces(head + choice + tail)]
-    if depth:
-        raise _illegal(f"Illegal file pattern: a {{ is not closed in {pattern}")
-    return [pattern]
-
-
 def name_pattern(glob: str) -> re.Pattern:
-    def translate(token: re.Match) -> str:
-        text = token[0]
-        if text.startswith("[") and len(text) > 1:
-            return "[^" + text[2:] if text[1] == "!" else text
-        return {"*": ".*", "?": ".", "[": "["}.get(text) or re.escape(text[-1])
-
     try:
-        choices = (re.sub(r"\\.|\[[^\]]+\]|.", translate, one) for one in _without_braces(glob))
-        return re.compile("|".join(choices), re.DOTALL)
-    except re.error as failure:
-        raise _illegal(f"Illegal file pattern: {failure.msg} in {glob}") from None
+        return globs.name_pattern(glob)
+    except globs.PatternError as failure:
+        raise _illegal(str(failure)) from None
 
 
 def _matches(tree: CommittedTree, uri: str) -> list[Entry]:
-    system, path = fs.split_uri(uri)
-    found = []
-    for pattern in _without_braces(path):
-        names = [name for name in pattern.split("/") if name]
-        plain = next((index for index, name in enumerate(names) if GLOB.search(name)), len(names))
-        start = tree.status(f"{system}/" + "/".join(names[:plain]))
-        level = [start] if start else []
-        for name in names[plain:]:
-            wanted = name_pattern(name)
-            level = [
-                child
-                for entry in level
-                if entry.is_folder
-                for child in tree.children(entry.uri)
-                if wanted.fullmatch(child.name) and (name[0] in "._" or not is_hidden(child.name))
-            ]
-        found += level
-    return list({entry.uri: entry for entry in found}.values())
+    try:
+        return globs.matches(tree, uri, is_hidden)
+    except globs.PatternError as failure:
+        raise _illegal(str(failure)) from None
 
 
 def is_pattern(location: str) -> bool:
