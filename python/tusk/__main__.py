@@ -13,6 +13,8 @@ sys.path.insert(0, os.path.dirname(package))
 
 if sys.argv[1:2] in (["install"], ["uninstall"], ["lab"]):
     from tusk._setup.main import main
+elif sys.argv[1:2] in (["dfs"], ["distcp"]):
+    from tusk._s3.main import main
 else:
     from tusk._commands.main import main
 

@@ -1,0 +1,79 @@
+"""The operations of _driver/hadoop_files.py on S3, with the answers of mapreduce/python/file_calls.h."""
+
+from __future__ import annotations
+
+import os
+
+from tusk._s3 import paths, transfer
+from tusk._tables.files import file_systems as fs
+from tusk._tables.files.file_systems import Entry
+from tusk._tables.files.staging import below
+from tusk.errors import SparkException
+
+BLOCK_BYTES = 32 << 20  # What Hadoop's S3A reports.
+
+
+def _required(entry: Entry | None, uri: str) -> Entry:
+    if not entry:
+        raise OSError(f"java.io.FileNotFoundException: No such file or directory: {uri}")
+    return entry
+
+
+def _find(operation: str, uri: str) -> list[Entry]:
+    if operation == "glob":
+        return paths.matches(uri)
+    entry = fs.status(uri)
+    if operation == "status":
+        return [entry] if entry else []
+    entry = _required(entry, uri)
+    return fs.children(uri) if entry.is_folder else [entry]
+
+
+def _fields(entry: Entry) -> list[bytes]:
+    replication = 1
+    values = entry.uri, int(entry.is_folder), entry.size, entry.modified_ms, BLOCK_BYTES, replication
+    return [os.fsencode(str(value)) for value in values]
+
+
+def _rename(source: Entry, target: str) -> bool:
+    """Copies all before it deletes anything. As in S3A, a folder can replace only an empty folder."""
+    if fs.split_uri(target)[0] != fs.split_uri(source.uri)[0]:
+        raise OSError(f"Wrong FS: {target}, expected: {fs.split_uri(source.uri)[0]}")
+    old = fs.status(target)
+    if old and old.is_folder and not source.is_folder:
+        target = below(target, source.name)
+        old = fs.status(target)
+    if paths.is_within(target, source.uri):
+        return not source.is_folder and target == source.uri
+    if old and not (old.is_folder and source.is_folder):
+        raise OSError(f"org.apache.hadoop.fs.FileAlreadyExistsException: {target} exists")
+    if old and fs.children(target):
+        return False
+    copies = list(transfer.expanded(transfer.Copy(source, target)))
+    transfer.prepare_folders(copies, {})
+    transfer.for_each_file(transfer.copy_file, copies)
+    fs.delete(source.uri)
+    return True
+
+
+def _change(operation: str, uri: str, argument: str) -> bool:
+    if operation == "mkdirs":
+        fs.make_folders(uri)
+        return True
+    entry = fs.status(uri)
+    if operation == "rename":
+        return _rename(_required(entry, uri), paths.qualified(argument, {}))
+    if not entry or paths.is_root(uri):
+        return False
+    fs.delete(uri, recursive=bool(argument))
+    return True
+
+
+def answer(operation: str, path: str, argument: str) -> list[bytes]:
+    uri = paths.qualified(path, {})
+    try:
+        if operation in ("status", "list", "glob"):
+            return [field for entry in _find(operation, uri) for field in _fields(entry)]
+        return [b"1"] if _change(operation, uri, argument) else []
+    except OSError as failure:
+        raise SparkException(str(failure)) from None

@@ -1,0 +1,33 @@
+"""The entry of `dfs` and `distcp` for S3 paths. cli/s3_commands.cc starts it."""
+
+from __future__ import annotations
+
+import json
+import os
+import signal
+import sys
+from typing import NoReturn
+
+from tusk._tables import requirements
+
+_SETTINGS_VARIABLE = "TUSK_COMMAND_SETTINGS"
+
+
+def run(words: list[str], settings: dict[str, str]) -> int:
+    """Returns the exit code. The imports are late because they need a Python that tables support."""
+    from tusk._s3 import dfs_command, distcp
+    from tusk._tables.files import dfs_settings, s3_access
+
+    s3_access.configure(settings.get)
+    os.environ[dfs_settings.VARIABLE] = dfs_settings.encode(settings.get)
+    command = distcp.run if words[0] == "distcp" else dfs_command.run
+    return command(words[1:], settings)
+
+
+def main(words: list[str]) -> NoReturn:
+    if problem := requirements.problem():
+        sys.exit(f"{words[0]}: S3 paths use the packages of DataFrames. {problem}")
+    signal.signal(signal.SIGINT, signal.SIG_DFL)  # A copy may be killed at any time.
+    sys.modules["numpy"] = None  # type: ignore[assignment]  # Without it, Arrow loads in half the time.
+    code = run(words, json.loads(os.environ.pop(_SETTINGS_VARIABLE)))
+    os._exit(code)  # The AWS SDK would wait for the requests of aborted uploads.

@@ -1,0 +1,64 @@
+"""The paths of a command line, and what lies below them."""
+
+from __future__ import annotations
+
+import os
+import posixpath
+import re
+from collections.abc import Mapping
+
+from tusk._tables.files import dfs_settings, globs
+from tusk._tables.files import file_systems as fs
+from tusk._tables.files.file_systems import Entry
+
+_URI = re.compile(r"(?:(\w+):(?=/)(?://([^/]*))?)?(.*)", re.DOTALL)
+
+
+def user() -> str:
+    return dfs_settings.decode("").user
+
+
+def _parts(text: str) -> tuple[str, ...]:
+    """Returns the scheme, the authority and the path."""
+    return _URI.findall(text)[0]
+
+
+def qualified(text: str, settings: Mapping[str, str]) -> str:
+    """Returns a normalized URI. Without settings, a plain path is a local one."""
+    if not text:
+        raise OSError("Can not create a Path from an empty string")
+    scheme, authority, path = _parts(text)
+    default_scheme, default_authority, _ = _parts(settings.get("fs.defaultFS", "file:///"))
+    if not scheme:
+        scheme = default_scheme
+        home = f"{settings.get('dfs.user.home.dir.prefix', '/user')}/{user()}"
+        path = posixpath.join(os.getcwd() if scheme == "file" else home, path)
+    if scheme == default_scheme and not authority:
+        authority = default_authority
+    return f"{scheme}://{authority}" + posixpath.normpath("/" + path.lstrip("/"))
+
+
+def matches(pattern: str) -> list[Entry]:
+    try:
+        return sorted(globs.matches(fs, pattern))
+    except globs.PatternError as failure:
+        raise OSError(str(failure)) from None
+
+
+def is_root(uri: str) -> bool:
+    return fs.parent(uri) == uri
+
+
+def is_within(uri: str, folder: str) -> bool:
+    """A folder is within itself, and the schemes of S3 are all the same."""
+    inner, outer = (re.sub(r"^s3[an]:", "s3:", each).removesuffix("/") + "/" for each in (uri, folder))
+    return inner.startswith(outer)
+
+
+def subtree(root: Entry) -> list[Entry]:
+    """Returns the entry and all below it. A folder precedes what it holds."""
+    if not root.is_folder:
+        return [root]
+    if fs.is_s3(root.uri):
+        return [root, *fs.descendants(root.uri)]
+    return [root, *(entry for child in fs.children(root.uri) for entry in subtree(child))]

@@ -1,0 +1,93 @@
+"""What the commands of the file shell share: their paths, and Hadoop's way of reporting failures and going on."""
+
+from __future__ import annotations
+
+import contextlib
+import sys
+from collections.abc import Callable, Iterator, Mapping
+from typing import NamedTuple
+
+from tusk._s3 import paths, transfer
+from tusk._tables.files import file_systems as fs
+from tusk._tables.files.file_systems import Entry
+from tusk._tables.files.globs import GLOB
+
+MISSING = "No such file or directory"
+EXISTS = "File exists"
+IS_FOLDER = "Is a directory"
+NOT_FOLDER = "Is not a directory"
+
+
+class UsageError(Exception):
+    pass
+
+
+def path_error(path: str, reason: str) -> OSError:
+    return OSError(f"`{path}': {reason}")
+
+
+class Item(NamedTuple):
+    text: str  # As messages show it.
+    uri: str
+    entry: Entry | None
+
+    def existing(self) -> Entry:
+        if self.entry is None:
+            raise path_error(self.text, MISSING)
+        return self.entry
+
+
+class Shell:
+    """One run of a command. `options` has their names without the dash."""
+
+    def __init__(self, name: str, options: dict[str, str], arguments: list[str], settings: Mapping[str, str]) -> None:
+        self._name = name
+        self.options = options
+        self.arguments = arguments
+        self.settings = settings
+        self.exit_code = 0
+
+    def report(self, failure: object) -> None:
+        sys.stderr.write(f"{self._name}: {failure}\n")
+        self.exit_code = 1
+
+    @contextlib.contextmanager
+    def reporting(self) -> Iterator[None]:
+        try:
+            yield
+        except OSError as failure:
+            if isinstance(failure, BrokenPipeError) or transfer.is_outage(failure):
+                raise
+            self.report(failure)
+
+    def literal(self, argument: str, local: bool = False) -> Item:
+        uri = paths.qualified(argument, {} if local else self.settings)
+        return Item(argument, uri, fs.status(uri))
+
+    def expand(self, argument: str, local: bool = False) -> list[Item]:
+        """A pattern gives its matches. Any other path gives one item, even if it is missing."""
+        if not GLOB.search(argument) or (local and self.literal(argument, local).entry):
+            return [self.literal(argument, local)]
+        pattern = paths.qualified(argument, {} if local else self.settings)
+        return [Item(entry.uri, entry.uri, entry) for entry in paths.matches(pattern)]
+
+    def expand_all(self, arguments: list[str], local: bool = False) -> list[Item]:
+        items = []
+        for argument in arguments:
+            with self.reporting():
+                found = self.expand(argument, local)
+                if not found:
+                    raise path_error(argument, MISSING)
+                items += found
+        return items
+
+    def for_each(self, work: Callable[[Item], None]) -> None:
+        for item in self.expand_all(self.arguments):
+            with self.reporting():
+                work(item)
+
+    def require_only_s3(self) -> None:
+        """Is for commands that would need the DFS's groups, replication or trash."""
+        for argument in self.arguments:
+            if not fs.is_s3(paths.qualified(argument, self.settings)):
+                raise path_error(argument, "Is not in S3, so it needs a command of its own")

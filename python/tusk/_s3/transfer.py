@@ -1,0 +1,105 @@
+"""Copies trees between any two file systems, by threads of this process. A file appears whole or not at all."""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import math
+import threading
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from typing import NamedTuple
+
+from tusk._s3 import paths
+from tusk._tables.files import file_systems as fs
+from tusk._tables.files import overlap, staging
+from tusk._tables.files.file_systems import Entry
+
+THREADS = 20  # DistCp's default number of maps.
+CHUNK_BYTES = 8 << 20
+_THREADS_PER_LARGE_FILE = 4  # A large file counts as several, because its upload holds several parts in memory.
+
+
+class Copy(NamedTuple):
+    source: Entry
+    target: str
+
+
+def expanded(root: Copy) -> Iterator[Copy]:
+    """Gives a copy for the source, and one for each file and folder below it."""
+    yield root
+    prefix = root.source.uri.removesuffix("/") + "/"
+    for entry in paths.subtree(root.source)[1:]:
+        name = entry.uri.removeprefix(prefix)
+        if {"", ".", ".."} & set(name.split("/")):  # S3 allows such keys, which could lead out of the target.
+            raise OSError(f"{entry.uri} is not a valid path. Rename that object")
+        yield Copy(entry, staging.below(root.target, name))
+
+
+def existing(roots: Iterable[str]) -> dict[str, Entry]:
+    """Returns all that is at or below the roots, by its URI."""
+    found = filter(None, overlap.results(fs.status, set(roots)))
+    return {entry.uri: entry for root in found for entry in paths.subtree(root)}
+
+
+def prepare_folders(copies: list[Copy], present: Mapping[str, Entry]) -> None:
+    """Makes the missing folders, and clears the others of what killed commands have left."""
+    missing = {copy.target for copy in copies if copy.source.is_folder and copy.target not in present}
+    parents = {fs.parent(copy.target) for copy in copies}
+    # S3 needs a marker only for an empty folder.
+    overlap.for_each(fs.make_folders, missing - set(filter(fs.is_s3, parents)))
+    for folder in parents - missing:
+        if not fs.is_s3(folder):
+            with contextlib.suppress(PermissionError):
+                staging.remove_abandoned(folder)
+
+
+@contextlib.contextmanager
+def atomically(target: str) -> Iterator[str]:
+    """Gives the URI to write to."""
+    if fs.is_s3(target):
+        yield target
+        return
+    hidden = staging.below(fs.parent(target), staging.new_name())
+    try:
+        yield hidden
+        fs.rename(hidden, target, replace=True)
+    except BaseException:
+        with contextlib.suppress(OSError):
+            fs.delete(hidden)
+        raise
+
+
+def copy_file(copy: Copy) -> None:
+    with atomically(copy.target) as uri:
+        fs.copy(copy.source, uri)
+
+
+def is_outage(failure: OSError) -> bool:
+    """After such a failure, each further file would only wait for its own timeout."""
+    return failure.errno in (errno.ETIMEDOUT, errno.EBUSY)
+
+
+def for_each_file(work: Callable[[Copy], None], copies: list[Copy], threads: int = THREADS) -> None:
+    """Begins with the largest files. After a failure no other file is begun."""
+    files = sorted((copy for copy in copies if not copy.source.is_folder), key=lambda copy: -copy.source.size)
+    large = sum(copy.source.size > CHUNK_BYTES for copy in files)
+    _in_parallel(work, files[:large], math.ceil(threads / _THREADS_PER_LARGE_FILE))
+    _in_parallel(work, files[large:], threads)
+
+
+def _in_parallel(work: Callable[[Copy], None], copies: list[Copy], threads: int) -> None:
+    waiting = iter(copies)
+    has_failed = threading.Event()
+
+    def work_off() -> None:
+        try:
+            while not has_failed.is_set() and (copy := next(waiting, None)):
+                work(copy)
+        except BaseException:
+            has_failed.set()
+            raise
+
+    with ThreadPoolExecutor(threads) as pool:
+        for outcome in [pool.submit(work_off) for _ in copies[:threads]]:
+            outcome.result()
