@@ -37,20 +37,36 @@ def sync_folder(uri: str) -> None:
             os.close(descriptor)
 
 
+def atomic_file(uri: str, replace: bool = False) -> contextlib.AbstractContextManager[BinaryIO]:
+    """The file gets its name when it is complete. Without `replace`, only one of several writers succeeds.
+
+    On S3 two may succeed, if they finish within the time of one request.
+    """
+    return _uploaded(uri, replace) if file_systems.is_s3(uri) else _renamed(uri, replace)
+
+
 @contextlib.contextmanager
-def atomic_file(uri: str, replace: bool = False) -> Iterator[BinaryIO]:
-    """The file gets its name when it is complete. Without `replace`, only one of several writers succeeds."""
+def _uploaded(uri: str, replace: bool) -> Iterator[BinaryIO]:
+    with file_systems.create(uri) as file:
+        yield file
+        if not replace and file_systems.status(uri):
+            raise second_driver(uri)
+
+
+@contextlib.contextmanager
+def _renamed(uri: str, replace: bool) -> Iterator[BinaryIO]:
     folder, _, name = uri.rpartition("/")
     temporary = f"{folder}/.{name}.{os.urandom(8).hex()}{_TEMPORARY}"
     try:
         with file_systems.create(temporary) as file:
             yield file
-        file_systems.rename(temporary, uri, replace)
-    except BaseException as failure:
+        try:
+            file_systems.rename(temporary, uri, replace)
+        except (FileExistsError, FileNotFoundError):  # A driver that starts deletes all temporary files.
+            raise second_driver(uri) from None
+    except BaseException:
         with contextlib.suppress(OSError):
             file_systems.delete(temporary)
-        if isinstance(failure, FileExistsError):
-            raise second_driver(uri) from None
         raise
     sync_folder(folder)
 

@@ -20,6 +20,7 @@ from tusk._tables.files import listing, stream_logs
 from tusk._tables.files.scans import Files
 from tusk._tables.formats import format_of
 from tusk._tables.formats.options import Options, bad_option
+from tusk._tables.formats.streams import unreadable
 from tusk._tables.plan.nodes import Source
 from tusk._tables.session import Session
 
@@ -37,11 +38,13 @@ class FileStream(Stream):
     def __init__(self, session: Session, format: str, options: Mapping[str, str], schema: T.StructType | None) -> None:
         self.format = format
         self.options = {"timezone": session.settings["spark.sql.session.timeZone"], **options}
-        is_text = format_of(format, self.options, session.settings).name == "text"
+        reader = format_of(format, self.options, session.settings)
+        self.ignores_missing = reader.ignores("Missing")
+        infers = reader.name == "text" or Options({}, session.settings).is_on("streaming.schemaInference")
         self.uri = session.uri(required_path(options))
         if "basepath" in options:
             self.options["basepath"] = session.uri(options["basepath"])
-        if schema is None and not is_text and not Options({}, session.settings).is_on("streaming.schemaInference"):
+        if schema is None and not infers:
             text = "Schema must be specified when creating a streaming source DataFrame."
             raise bad_option(f"{text} Call schema(), or set spark.sql.streaming.schemaInference to true.")
         self.schema = _FilesSoFar(session, format, [self.uri], self.options, schema).schema
@@ -149,13 +152,22 @@ class FileStreamReader(StreamReader):
     def rows(self, start: Offset, end: Offset) -> Source:
         number = _number(end)
         if number not in self._uncommitted:
-            # A file that made the last run fail may have been repaired.
-            present = {file.uri: file for file in self._watcher.list_files()}
-            logged = self._log.files(number)
-            self._uncommitted[number] = [present.get(file.uri, file) if file.size else file for file in logged]
+            self._uncommitted[number] = self._files_to_repeat(number)
         stream = self._stream
         found = self._watcher.listing_of(self._uncommitted[number], stream.schema)
         return BatchFiles(self._session, stream.format, stream.uri, stream.options, stream.schema, found)
+
+    def _files_to_repeat(self, number: int) -> list[InputFile]:
+        """A file that made the last run fail may have been repaired or deleted."""
+        self._watcher.list_files()
+        files = []
+        for logged in self._log.files(number):
+            file = self._watcher.current(logged) if logged.size else logged
+            if not file and not self._stream.ignores_missing:
+                text = "It has gone, and the checkpoint's last batch needs it. Restore it, or set ignoreMissingFiles."
+                raise unreadable(logged.uri, text, "FAILED_READ_FILE.FILE_NOT_EXIST")
+            files.append(file or logged)
+        return files
 
     def count(self, session: Session, rows: Source) -> int:
         assert isinstance(rows, BatchFiles)

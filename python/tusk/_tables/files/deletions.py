@@ -13,7 +13,7 @@ from pyspark.sql.types import StructField
 
 from tusk._tables.errors import analysis_error, error
 from tusk._tables.files import file_systems as fs
-from tusk._tables.files import partition_names, staging
+from tusk._tables.files import partition_names, staging, stream_logs
 from tusk._tables.files.partition_names import Values
 from tusk._tables.files.pending_commits import PENDING, SUCCESS
 from tusk._tables.files.staging import below
@@ -92,6 +92,8 @@ def _written(target: str, deletion: Deletion, new_files: Sequence[str], children
 
 
 def doomed(target: str, deletion: Deletion, new_files: Sequence[str], children: Children) -> Doomed:
+    if not deletion.everything:
+        stream_logs.check_no_log(target)
     if deletion.everything:
         roots = [""]
     elif deletion.written:
@@ -111,7 +113,7 @@ def doomed(target: str, deletion: Deletion, new_files: Sequence[str], children: 
         if folder not in needed and staging.is_link(uri):  # What it points to is not the table's.
             files.append(folder)
             return
-        if folder not in needed and not deletion.keeps_folders:
+        if folder not in needed and (folder == stream_logs.LOG or not deletion.keeps_folders):
             folders.add(folder)
         for entry in children(uri):
             name = f"{folder}/{entry.name}".lstrip("/")

@@ -10,7 +10,7 @@ import re
 from collections.abc import Sequence
 from urllib.parse import unquote
 
-from tusk._tables.errors import error
+from tusk._tables.errors import analysis_error, error
 from tusk._tables.files import file_systems as fs
 from tusk._tables.files.staging import below
 
@@ -22,7 +22,19 @@ _BATCH_NAME = re.compile(r"(\d+)(\.compact)?")
 
 
 def has_log(folder: str) -> bool:
-    return fs.status(below(folder, LOG)) is not None
+    try:
+        return fs.status(below(folder, LOG)) is not None
+    except PermissionError:
+        if fs.is_s3(folder):  # The keys may allow reading one object, and no listing.
+            return False
+        raise
+
+
+def check_no_log(folder: str) -> None:
+    """Readers would not see files that are added beside the log, and would miss those that are deleted."""
+    if has_log(folder):
+        text = f"{fs.shown(folder)} is the output of a stream, which other writers can only replace as a whole."
+        raise analysis_error("", f"{text} Use another folder or table.")
 
 
 def batch_files(folder: str) -> dict[int, fs.Entry]:
