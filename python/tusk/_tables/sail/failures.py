@@ -193,7 +193,7 @@ def _from_python(traceback: str) -> Exception:
         return _out_of_memory(_WRAPPING.sub("", text))
     if kind == "RuntimeError" and _WRAPPING.match(text) and (below := _from_below(_WRAPPING.sub("", text))):
         return below
-    if frames and re.search("tusk/_(tables|ml|graphs)/", frames[-1][1]):
+    if frames and re.search("tusk/_(tables|ml|graphs|jdbc|kafka|streams)/", frames[-1][1]):
         if ours := _our_exception(traceback[frames[-1].end() :].strip()):
             return ours
     shown = _FRAME.sub(lambda frame: "" if _NOT_THE_USERS.search(frame[1]) else frame[0], traceback)
