@@ -34,7 +34,8 @@ class QueryContext(NamedTuple):
     name: str | None
     output_mode: str  # append, update or complete
     checkpoint: str  # A folder's URI, local or in the DFS.
-    first_batch: int  # The first one without a commit. An earlier run may have given it to the sink.
+    first_batch: int  # The first one without a commit.
+    repeats_batch: bool  # An earlier run has planned that batch, and may have given it to the sink.
     stopping: threading.Event  # Whoever waits looks at this at least once a second, and raises once it is set.
 
 

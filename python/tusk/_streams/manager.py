@@ -142,6 +142,7 @@ class StreamingQueryManager(streaming.StreamingQueryManager):
             output_mode=request.output_mode,
             checkpoint=uri,
             first_batch=checkpoint.committed.batch.id + 1,
+            repeats_batch=checkpoint.pending is not None,
             stopping=threading.Event(),
         )
         batches = MicroBatches(query, plan, checkpoint, request.make_sink(query))
