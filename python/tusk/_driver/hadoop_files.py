@@ -8,6 +8,7 @@ import re
 from typing import TYPE_CHECKING, Any, NoReturn
 
 from tusk._installation import cluster_configuration
+from tusk._s3 import programs as s3
 from tusk.errors import SparkException, needs_spark
 
 if TYPE_CHECKING:
@@ -111,6 +112,8 @@ class FileSystem(_JavaObject):
         changed = conf.options()
         for named in (*map(str, uris), changed.get("fs.defaultFS", ""), changed.get("fs.default.name", "")):
             if prefix := _split_uri(named)[0]:
+                if conf is not context._hadoop:
+                    s3.take_keys([prefix], conf._changed)
                 return FileSystem(context, prefix)
         # With a local master our RDDs use local files, where Spark's would use a configured HDFS.
         is_configured = cluster_configuration() or context._conf.contains("spark.hadoop.fs.defaultFS")
@@ -129,7 +132,13 @@ class FileSystem(_JavaObject):
         return self._prefix + posixpath.join(base, text)
 
     def _call(self, operation: str, path: Path | str, argument: str = "") -> list[bytes]:
-        return self._context._link.call("file", operation, self._resolve(path), argument)
+        resolved = self._resolve(path)
+        if not s3.names_s3([resolved]):
+            return self._context._link.call("file", operation, resolved, argument)
+        s3.require_packages()
+        from tusk._s3 import file_calls
+
+        return file_calls.answer(operation, resolved, argument)
 
     def _statuses(self, operation: str, path: Path | str) -> list[FileStatus]:
         fields = self._call(operation, path)

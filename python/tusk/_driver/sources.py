@@ -19,6 +19,7 @@ from tusk._driver.link import Link
 from tusk._installation import configuration_folder, home, reachable_cluster
 from tusk._pickling import dumps_for_tasks
 from tusk._rdd.output import hadoop_format
+from tusk._s3 import programs as s3
 from tusk._worker import formats
 from tusk.errors import SparkException
 from tusk.rdd import RDD
@@ -44,6 +45,10 @@ class Sources:
     _hadoop: HadoopConfiguration
     _user: str
     defaultParallelism: int
+
+    @property
+    def _context(self) -> SparkContext:
+        return cast("SparkContext", self)
 
     @property
     def defaultMinPartitions(self) -> int:
@@ -91,6 +96,7 @@ class Sources:
         """The files' bytes in pieces of `recordLength`."""
         if recordLength < 1:
             raise ValueError(f"recordLength ({recordLength}) must be positive")
+        s3.refuse("Binary records", self._paths(path))
         options = {"fixedlengthinputformat.record.length": recordLength}
         return self._files(path, partial(formats.read_raw_records, "fixed"), 1, options, recordLength)
 
@@ -165,14 +171,24 @@ class Sources:
             splits = find_splits()
             return Node(link, kind, site, read, len(splits), splits=splits)
 
-        return RDD(cast("SparkContext", self), make_node)
+        return RDD(self._context, make_node)
 
     def _splits(
         self, paths: list[str], options: dict[str, str], record_bytes: int = 1, at_least: int = 0
     ) -> list[tuple[str, Split]]:
-        fields = []
+        splits = []
         for _, of_one_file_system in groupby(paths, lambda path: re.findall(r"^\w+:(?://[^/]*)?", path)):
-            fields += self._link.call("splits", list(of_one_file_system), options, record_bytes, at_least)
+            splits += self._splits_in_file_system(list(of_one_file_system), options, record_bytes, at_least)
+        return splits
+
+    def _splits_in_file_system(
+        self, paths: list[str], options: dict[str, str], record_bytes: int, at_least: int
+    ) -> list[tuple[str, Split]]:
+        if s3.names_s3(paths):
+            from tusk._s3 import rdd_splits
+
+            return rdd_splits.find(paths, s3.settings_of(self._context, options), at_least)
+        fields = self._link.call("splits", paths, options, record_bytes, at_least)
         rows = (fields[at : at + 4] for at in range(0, len(fields), 4))
         return [(os.fsdecode(uri), Split(data, hosts.split(), int(length))) for data, uri, hosts, length in rows]
 
@@ -200,6 +216,7 @@ class Sources:
         return f"it exists in the DFS, but with a local master this path is a local file: write {there}"
 
     def _sequence_files(self, name: str, read: Callable, at_least: int | None, conf: dict | None = None) -> RDD:
+        s3.refuse("Sequence files and pickle files", self._paths(name))
         least = int(self._hadoop.options(conf).get(MIN_SPLIT_BYTES) or self._hadoop.getInt(MIN_SPLIT_BYTES, 0))
         options = {**(conf or {}), MIN_SPLIT_BYTES: max(least, SEQUENCE_SPLIT_BYTES), "tusk.input.map-files": "true"}
         return self._files(name, read, at_least, options)
@@ -209,9 +226,10 @@ class Sources:
     ) -> RDD:
         paths, count = self._paths(name), checked_partitions(at_least or self.defaultMinPartitions)
         options = self._hadoop.options(conf)
+        s3.take_keys(paths, conf)
         files = self._source(
             "HadoopRDD",
-            partial(read, options),
+            s3.with_access(self._context, paths, partial(read, options)),
             lambda: [split for _, split in self._input_splits(name, paths, options, record_bytes, count)],
         )
         return files.setName(os.fspath(name))
@@ -228,7 +246,8 @@ class Sources:
             per_slot = (total + OPEN_COST_BYTES * len(files)) // max(count, self.defaultParallelism)
             return _gather(files, max(OPEN_COST_BYTES, per_slot))
 
-        files = self._source("WholeFileRDD", partial(formats.read_whole_files, kind, options), find_splits)
+        read = s3.with_access(self._context, paths, partial(formats.read_whole_files, kind, options))
+        files = self._source("WholeFileRDD", read, find_splits)
         return files.setName(os.fspath(name))
 
     def _checkpointed(self, folder: str) -> RDD:

@@ -14,6 +14,7 @@ from tusk._driver.settings import is_true
 from tusk._pickle_files import dumps_for_file
 from tusk._pickling import Batcher
 from tusk._rdd.pairs import Pairs
+from tusk._s3 import programs as s3
 from tusk._worker import formats, writables
 from tusk.errors import needs_spark
 
@@ -73,20 +74,33 @@ def _text_line(separator: str, record: Any) -> list[str]:
 
 
 class Output(Pairs):
+    def _needs_new_folder(self) -> bool:
+        return is_true(self.ctx._conf, "spark.hadoop.validateOutputSpecs", True)
+
     def _save(self, sink: Callable, folder: str) -> None:
         """Without validateOutputSpecs the folder may exist. As in Spark, old parts that no new one replaces stay."""
+        s3.refuse("Sequence files, pickle files and checkpoints", [folder])
         files = FileSystem(self.ctx)
-        if is_true(self.ctx._conf, "spark.hadoop.validateOutputSpecs", True) or not files.isDirectory(folder):
+        if self._needs_new_folder() or not files.isDirectory(folder):
             self._run(sink, output=folder)
             return
         pending = f"{folder}/_temporary-{os.urandom(8).hex()}"
         self._run(sink, output=pending)
         files.move_files(pending, folder)
 
+    def _save_lines(self, prefix: str, options: dict[str, str], folder: str) -> None:
+        if not s3.names_s3([folder]):
+            self._save(partial(formats.write_lines, prefix, options), folder)
+            return
+        s3.require_packages()
+        from tusk._s3 import rdd_output
+
+        rdd_output.save_lines(self._rdd, folder, prefix, s3.settings_of(self.ctx, options), self._needs_new_folder())
+
     def saveAsTextFile(self, path: str, compressionCodecClass: str | None = None) -> None:
         """Writes str(record) as a line for each record."""
         options = _with_codec(self.ctx._hadoop.options(), compressionCodecClass)
-        self._save(partial(formats.write_lines, "part-", options), self.ctx._path(path))
+        self._save_lines("part-", options, self.ctx._path(path))
 
     def saveAsPickleFile(self, path: str, batchSize: int = 10) -> None:
         """Writes records of any kind, for sc.pickleFile here or in Spark."""
@@ -116,7 +130,8 @@ class Output(Pairs):
         prefix = "part-r-" if ".mapreduce." in outputFormatClass else "part-"
         if hadoop_format(outputFormatClass, keyConverter, valueConverter) == "Text":
             lines = self.flatMap(partial(_text_line, options.get(_SEPARATOR, self.ctx._hadoop.get(_SEPARATOR, "\t"))))
-            lines._save(partial(formats.write_lines, prefix, options), output)
+            s3.take_keys([output], conf)
+            lines._save_lines(prefix, options, output)
             return
         key, value = (None, None) if keyClass and valueClass else (self.map(_pair).take(1) or [(None, None)])[0]
         keys = (keyClass or writables.class_of(key)).removeprefix(writables.PREFIX)

@@ -10,8 +10,6 @@ from tusk._tables.files.file_systems import Entry
 from tusk._tables.files.staging import below
 from tusk.errors import SparkException
 
-BLOCK_BYTES = 32 << 20  # What Hadoop's S3A reports.
-
 
 def _required(entry: Entry | None, uri: str) -> Entry:
     if not entry:
@@ -31,7 +29,7 @@ def _find(operation: str, uri: str) -> list[Entry]:
 
 def _fields(entry: Entry) -> list[bytes]:
     replication = 1
-    values = entry.uri, int(entry.is_folder), entry.size, entry.modified_ms, BLOCK_BYTES, replication
+    values = entry.uri, int(entry.is_folder), entry.size, entry.modified_ms, paths.BLOCK_BYTES, replication
     return [os.fsencode(str(value)) for value in values]
 
 
@@ -70,8 +68,8 @@ def _change(operation: str, uri: str, argument: str) -> bool:
 
 
 def answer(operation: str, path: str, argument: str) -> list[bytes]:
-    uri = paths.qualified(path, {})
     try:
+        uri = paths.qualified(path, {})
         if operation in ("status", "list", "glob"):
             return [field for entry in _find(operation, uri) for field in _fields(entry)]
         return [b"1"] if _change(operation, uri, argument) else []

@@ -8,6 +8,7 @@ import signal
 import sys
 from typing import NoReturn
 
+from tusk._s3.programs import NEEDS_PACKAGES
 from tusk._tables import requirements
 
 _SETTINGS_VARIABLE = "TUSK_COMMAND_SETTINGS"
@@ -26,7 +27,7 @@ def run(words: list[str], settings: dict[str, str]) -> int:
 
 def main(words: list[str]) -> NoReturn:
     if problem := requirements.problem():
-        sys.exit(f"{words[0]}: S3 paths use the packages of DataFrames. {problem}")
+        sys.exit(f"{words[0]}: {NEEDS_PACKAGES} {problem}")
     signal.signal(signal.SIGINT, signal.SIG_DFL)  # A copy may be killed at any time.
     sys.modules["numpy"] = None  # type: ignore[assignment]  # Without it, Arrow loads in half the time.
     code = run(words, json.loads(os.environ.pop(_SETTINGS_VARIABLE)))

@@ -7,10 +7,11 @@ import posixpath
 import re
 from collections.abc import Mapping
 
-from tusk._tables.files import dfs_settings, globs
+from tusk._tables.files import dfs_settings, globs, s3_access
 from tusk._tables.files import file_systems as fs
 from tusk._tables.files.file_systems import Entry
 
+BLOCK_BYTES = 32 << 20  # What Hadoop's S3A reports.
 _URI = re.compile(r"(?:(\w+):(?=/)(?://([^/]*))?)?(.*)", re.DOTALL)
 
 
@@ -35,7 +36,12 @@ def qualified(text: str, settings: Mapping[str, str]) -> str:
         path = posixpath.join(os.getcwd() if scheme == "file" else home, path)
     if scheme == default_scheme and not authority:
         authority = default_authority
-    return f"{scheme}://{authority}" + posixpath.normpath("/" + path.lstrip("/"))
+    if scheme not in s3_access.SCHEMES:
+        return f"{scheme}://{authority}" + posixpath.normpath("/" + path.lstrip("/"))
+    try:
+        return s3_access.normalized(scheme, authority, path)
+    except ValueError as failure:
+        raise OSError(str(failure)) from None
 
 
 def matches(pattern: str) -> list[Entry]:

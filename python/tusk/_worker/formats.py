@@ -10,11 +10,16 @@ from typing import Any
 
 from tusk._pickle_files import loads_from_file
 from tusk._pickling import BATCH_BYTES
+from tusk._s3.programs import SPLIT_PREFIX
 from tusk._worker import writables
 from tusk._worker.task import Part, Task
 
 
 def _pieces(part: Part, kind: str, options: dict[str, str]) -> Iterator[list[bytes]]:
+    if part.split.startswith(SPLIT_PREFIX):
+        from tusk._s3 import rdd_input
+
+        return part.task.with_progress(rdd_input.pieces(kind, part.split))
     return part.task.pieces(part.task.ask("file", kind, part.split, options)[0])
 
 
@@ -54,16 +59,21 @@ def read_pickles(options: dict[str, str], part: Part) -> Iterator[Any]:
                 yield from loads_from_file(batch)
 
 
-def write_lines(prefix: str, options: dict[str, str], task: Task, records: Iterable[Any]) -> None:
-    task.ask("create", f"{prefix}{task.partition:05}", options)
+def text_blocks(records: Iterable[Any]) -> Iterator[bytes]:
     text = bytearray()
     for record in records:
         text += record if isinstance(record, bytes) else str(record).encode()
         text += b"\n"
         if len(text) > BATCH_BYTES:
-            task.ask("write", bytes(text))
+            yield bytes(text)
             text.clear()
-    task.ask("write", bytes(text))
+    yield bytes(text)
+
+
+def write_lines(prefix: str, options: dict[str, str], task: Task, records: Iterable[Any]) -> None:
+    task.ask("create", f"{prefix}{task.partition:05}", options)
+    for block in text_blocks(records):
+        task.ask("write", block)
 
 
 def write_sequence(

@@ -74,6 +74,7 @@ class Task:
         self.hot_keys: list[tuple[int, str, int]] = []
         self.accumulators: dict[int, Any] = {}
         self.in_barrier_stage = False
+        self._progress_told = time.monotonic()
         self._channel: Channel | None = channel
         self._turn = threading.Lock()  # A function may read its iterator on a thread of its own.
 
@@ -123,7 +124,7 @@ class Task:
     def _cached_records(self, stream: bytes, extents: bytes) -> Iterator[Any]:
         mapped = self._map(stream, extents) if extents else None
         if mapped:
-            return chain.from_iterable(self._with_progress(cached_batches.unpickled_ahead(mapped)))
+            return chain.from_iterable(self.with_progress(cached_batches.unpickled_ahead(mapped)))
         batches = chain.from_iterable(self.pieces(stream))
         return chain.from_iterable(map(cached_batches.unpickled, batches))
 
@@ -143,14 +144,13 @@ class Task:
         finally:
             os.close(descriptor)
 
-    def _with_progress(self, batches: Iterator[list[Any]]) -> Iterator[list[Any]]:
-        """The runner does not see that mapped batches are read, and would apply mapreduce.task.timeout."""
-        told = time.monotonic()
+    def with_progress(self, batches: Iterator[Any]) -> Iterator[Any]:
+        """The runner does not see mapped batches or those of S3, and would apply mapreduce.task.timeout."""
         for batch in batches:
-            if time.monotonic() - told > PROGRESS_SECONDS:
+            if time.monotonic() - self._progress_told > PROGRESS_SECONDS:
                 with self._turn:
                     self._send("progress")
-                told = time.monotonic()
+                self._progress_told = time.monotonic()
             yield batch
 
 
