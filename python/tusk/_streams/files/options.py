@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import math
-import re
 from collections.abc import Mapping
 
+from tusk._streams.triggers import duration_seconds
 from tusk._tables.files.listing import size_setting
 from tusk._tables.formats.options import Options, bad_option
 
-_UNIT_MS = {"us": 0.001, "": 1, "ms": 1, "s": 1000, "m": 60_000, "min": 60_000, "h": 3_600_000, "d": 86_400_000}
 _CACHED_FILES = 10_000
 
 
@@ -18,10 +17,7 @@ def _invalid(name: str, text: str, expected: str) -> Exception:
 
 
 def duration_ms(name: str, text: str) -> float:
-    match = re.fullmatch(r"(\d+)([a-z]*)", text.strip().lower())
-    if not match or match[2] not in _UNIT_MS:
-        raise _invalid(name, text, "a time such as 100ms, 50s, 10m, 12h or 7d")
-    return int(match[1]) * _UNIT_MS[match[2]]
+    return 1000 * duration_seconds(name, text)
 
 
 def positive_integer(name: str, text: str) -> int:

@@ -51,7 +51,7 @@ class SinkLog:
         setting = Options({}, query.session.settings).setting
         self._retention_ms = duration_ms("retention", options["retention"]) if "retention" in options else math.inf
         self._interval = positive_integer("compactInterval", setting("streaming.fileSink.log.compactInterval", "10"))
-        self._retained = positive_integer("minBatchesToRetain", setting("streaming.minBatchesToRetain", "100"))
+        self._retained = max(int(query.session.settings["spark.sql.streaming.minBatchesToRetain"]), 1)
         self._delay_ms = duration_ms("cleanupDelay", setting("streaming.fileSink.log.cleanupDelay", "0"))
         self._deletes = setting("streaming.fileSink.log.deletion", "true").lower() == "true"
         self._shift = -query.first_batch
@@ -87,7 +87,7 @@ class SinkLog:
             raise stream_logs.damaged(self._output) from None
         written = self._latest - self._shift
         committed = self._query.first_batch - 1
-        if written not in (committed, committed + 1):
+        if written != committed and not (self._query.repeats_batch and written == committed + 1):
             text = f"has {written + 1} batches, and its checkpoint {committed + 1}."
             raise self._conflict(f"{text} Restore both from the same moment, or choose another folder.")
 

@@ -144,9 +144,13 @@ class FileStreamReader(StreamReader):
                 break
             listed = self._waiting.popleft()
             self._unread_count -= 1
-            if file := self._watcher.current(listed) if is_stale else listed:
-                files.append(file)
-                size += file.size
+            file = self._watcher.current(listed) if is_stale else listed
+            if file == listed:
+                files.append(listed)
+                size += listed.size
+            elif file and self._has_fixed_end:  # Out of turn, its new time could make the waiting files too old.
+                self._waiting.append(file)
+                self._unread_count += 1
         return files
 
     def rows(self, start: Offset, end: Offset) -> Source:
