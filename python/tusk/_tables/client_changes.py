@@ -227,8 +227,10 @@ def observe(self: Any, observation: Any, *exprs: Column) -> DataFrame:
     from tusk._tables.plan.nodes import Observe
 
     metrics = self.agg(*exprs)
-    if isinstance(observation, str):  # Only the listeners of a stream could read these.
-        return self
+    if isinstance(observation, str):  # Only the listeners of a stream can read these.
+        return observe.original(self, observation, *exprs) if self.isStreaming else self
+    if self.isStreaming:
+        raise error("IllegalArgumentException", "", "Observation does not support streaming Datasets: give a name.")
     if observation._result is not None:
         raise PySparkAssertionError(errorClass="REUSE_OBSERVATION", messageParameters={})
     observation._result = {}

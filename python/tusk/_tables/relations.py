@@ -12,7 +12,7 @@ from pyspark.sql.pandas.types import from_arrow_schema
 
 from tusk._tables import connectors, udt_functions
 from tusk._tables.analysis import projections as P
-from tusk._tables.analysis import queries, reshaping
+from tusk._tables.analysis import event_times, queries, reshaping
 from tusk._tables.analysis.combinations import join, set_operation
 from tusk._tables.analysis.frames import Field, Frame
 from tusk._tables.analysis.groups import has_aggregate
@@ -25,8 +25,9 @@ from tusk._tables.functions.calls import is_aggregate
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan import nodes
 from tusk._tables.plan.data_types import DOUBLE, stored
-from tusk._tables.plan.expressions import PythonFunction, literal, new_column
+from tusk._tables.plan.expressions import PythonFunction, literal, new_column, struct_of
 from tusk._tables.plan.sources import Memory, Numbers
+from tusk._tables.plan.stream_nodes import CollectMetrics
 from tusk._tables.session import Session
 from tusk._tables.syntax import query_tree as Q
 from tusk._tables.syntax import tree
@@ -37,7 +38,7 @@ from tusk._tables.syntax.type_names import parse_schema
 _JOINS = {1: "inner", 2: "full", 3: "left", 4: "right", 5: "anti", 6: "semi", 7: "inner"}
 _REFUSED = {
     "common_inline_user_defined_table_function": "A table function in Python",
-    "with_watermark": "Streaming",
+    "apply_in_pandas_with_state": "applyInPandasWithState",
 }
 
 
@@ -225,7 +226,21 @@ class RelationPlanner:
                 "UNRESOLVED_COLUMN_AMONG_FIELD_NAMES",
                 f"Not all of {list(message.column_names)} are among {frame.names}.",
             )
-        return P.distinct(resolver, frame, None if message.all_columns_as_keys else keys)
+        if message.all_columns_as_keys:
+            keys = frame.fields
+        if frame.node.is_streaming or message.within_watermark:
+            return event_times.deduplicated(frame, keys, message.within_watermark)
+        return P.distinct(resolver, frame, keys)
+
+    def _with_watermark(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
+        (time,) = self._fields(resolver, [message.event_time])
+        return event_times.with_watermark(frame, time, message.delay_threshold)
+
+    def _collect_metrics(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
+        """Only streams send this."""
+        items = self._items(resolver, message.metrics)
+        metrics = struct_of([P.name_of(item) for item in items], [item.expr for item in items])
+        return frame.over(CollectMetrics(frame.node, message.name, metrics))
 
     def _repartition(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
         return (P.repartition if message.shuffle else P.coalesce)(resolver, frame, message.num_partitions)
@@ -391,6 +406,8 @@ class RelationPlanner:
         return self._python("partitions", message.func, [(frame, [])])
 
     def _group_map(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
+        if message.HasField("transform_with_state_info"):
+            raise refusal("transformWithState")
         return self._python("groups", message.func, [(frame, message.grouping_expressions)])
 
     def _co_group_map(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:

@@ -2,56 +2,118 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import contextlib
+import sqlite3
+from collections.abc import Iterator, Sequence
 from typing import Any
 
+from tusk._streams.incremental.checks import ALLOW_MULTIPLE, check_query
+from tusk._streams.incremental.observers import CollectMetrics, Watermark, time_text
+from tusk._streams.incremental.operators import BatchContext, StreamInput
+from tusk._streams.incremental.planner import Planner
+from tusk._streams.incremental.spooled_rows import empty_scan
+from tusk._streams.incremental.state_store import StateStore
+from tusk._streams.incremental.stateful import Stateful
 from tusk._streams.interfaces import Batch, Stream
 from tusk._tables.analysis.frames import Frame
-from tusk._tables.errors import refusal
-from tusk._tables.plan import nodes
-from tusk._tables.plan.sources import Memory
+from tusk._tables.errors import error
+from tusk._tables.plan.nodes import Source
 from tusk._tables.session import Session
+
+_POLICY_KEY = "spark.sql.streaming.multipleWatermarkPolicy"
+_POLICIES = {"min": min, "max": max}
+
+
+@contextlib.contextmanager
+def _on_local_disk() -> Iterator[None]:
+    try:
+        yield
+    except sqlite3.OperationalError as failure:
+        text = (
+            f"The driver cannot keep the stream's state in its temporary folder: {failure}. Make room, or set TMPDIR."
+        )
+        raise error("SparkException", "CANNOT_WRITE_STATE_STORE", text) from None
+
+
+def _changed_state(stored: Sequence[str], wanted: Sequence[str]) -> Exception:
+    text = (
+        f"The checkpoint's state is {'; '.join(stored) or 'empty'}, and this query's is {'; '.join(wanted) or 'empty'}. "
+        "Undo the change to the query, or give it a new checkpointLocation."
+    )
+    return error("SparkException", "STATE_STORE_SCHEMA_NOT_COMPATIBLE", text)
 
 
 class IncrementalPlan:
+    """After `open`, each batch calls `run`, `commit` and `clean_up`. After a failure, only `close` may follow."""
+
     def __init__(self, session: Session, frame: Frame, output_mode: str) -> None:
+        check_query(frame.node, output_mode, session.settings)
+        self._session = session
         self._frame = frame
-        streaming = [node for node in nodes.all_nodes(frame.node) if node.is_streaming]
-        if any(isinstance(node, (nodes.Aggregate, nodes.Limit)) for node in streaming):
-            raise refusal("A stream with state")
-        sources: list[Any] = [node.source for node in reversed(streaming) if isinstance(node, nodes.Scan)]
-        self.streams: list[Stream] = list(dict.fromkeys(sources))
+        self._policy = session.settings[_POLICY_KEY].lower()
+        if self._policy not in _POLICIES:
+            raise error("IllegalArgumentException", "", f"{_POLICY_KEY} is {self._policy}: choose min or max.")
+        needed = [*frame.columns, *frame.node.layout.columns()]
+        self._root = Planner(session.resolver, output_mode).plan(frame.node, needed)
+        operators = list(self._root.walk())
+        self._stateful = [each for each in operators if isinstance(each, Stateful)]
+        self._watermarks = [each for each in operators if isinstance(each, Watermark)]
+        self._observers = [each for each in operators if isinstance(each, CollectMetrics)]
+        self._stores = contextlib.ExitStack()
+        self._watermark_ms = 0
+        streams: list[Any] = [each.whole_stream() for each in operators if isinstance(each, StreamInput)]
+        self.streams: list[Stream] = list(dict.fromkeys(streams))
         self.next_watermark_ms = 0
-        self.input_rows: list[int | None] = [None] * len(self.streams)
+        self.input_rows: list[int | None] = [None] * len(self.streams)  # As far as `run` has counted them.
 
+    @_on_local_disk()
     def open(self, folder: str, committed: Any) -> None:
-        pass
+        """`committed` is the result of the last committed batch's `commit`, or None."""
+        schemas = [operator.schema for operator in self._stateful]
+        if committed is not None and (stored := [each["schema"] for each in committed]) != schemas:
+            raise _changed_state(stored, schemas)
+        for at, operator in enumerate(self._stateful):
+            operator.store = StateStore(f"{folder}/{at}", committed[at]["file"] if committed else None)
+            self._stores.callback(operator.store.close)
 
-    def run(self, batch: Batch, inputs: Sequence[nodes.Source | None]) -> Frame:
-        sources = dict(zip(self.streams, inputs))
+    @_on_local_disk()
+    def run(self, batch: Batch, inputs: Sequence[Source | None]) -> Frame:
+        """Takes each stream's rows, if it has any, and updates the state. The result may be run any number of times."""
+        if not self._session.settings.is_on(ALLOW_MULTIPLE):  # As before Spark 3.4.
+            batch = batch._replace(previous_watermark_ms=batch.watermark_ms)
+        context = BatchContext(self._session, batch, dict(zip(self.streams, inputs)), {})
+        node = self._root.run(context) or empty_scan(self._frame.columns)
+        chosen = _POLICIES[self._policy]([each.watermark_ms for each in self._watermarks] or [0])
+        self._watermark_ms = batch.watermark_ms
+        self.next_watermark_ms = max(batch.watermark_ms, chosen)
+        self.input_rows = [context.input_rows.get(stream) for stream in self.streams]
+        return Frame(node, self._frame.fields)
 
-        def bound(node: nodes.Node) -> nodes.Node:
-            if not node.is_streaming:
-                return node
-            if isinstance(node, nodes.Scan):
-                source = sources[node.source] or Memory(None, node.source.schema)
-                return nodes.Scan(source, node.outputs, node.position, node.partition, node.file)
-            return node.with_children(*map(bound, node.children))
-
-        self.next_watermark_ms = batch.watermark_ms
-        return Frame(bound(self._frame.node), self._frame.fields)
-
+    @_on_local_disk()
     def commit(self, batch: Batch) -> Any:
-        return []
+        """Makes the state durable. It counts once the checkpoint has stored the result."""
+        return [{"schema": operator.schema, "file": operator.commit(batch.id)} for operator in self._stateful]
 
     def clean_up(self) -> None:
-        pass
+        """Deletes the files that no restart needs, now that the checkpoint has the commit."""
+        for operator in self._stateful:
+            operator.store.clean_up()
 
     def needs_batch(self, previous_watermark_ms: int, watermark_ms: int) -> bool:
-        return False
+        """Whether state may expire, so that a batch is due even without data."""
+        has_advanced = watermark_ms > previous_watermark_ms
+        return has_advanced and any(operator.follows_watermark for operator in self._stateful)
 
     def progress(self) -> dict[str, Any]:
-        return {"eventTime": {}, "stateOperators": []}
+        """Returns its parts of Spark's report on the last batch."""
+        times = next(filter(None, map(Watermark.progress, self._watermarks)), {})
+        if self._watermarks:
+            times["watermark"] = time_text(self._watermark_ms)
+        return {
+            "eventTime": times,
+            "stateOperators": [operator.progress() for operator in self._stateful],
+            "observedMetrics": {each.name: each.values for each in self._observers},
+        }
 
     def close(self) -> None:
-        pass
+        self._stores.close()

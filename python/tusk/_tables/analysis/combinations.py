@@ -11,7 +11,7 @@ from tusk._tables.analysis.columns import Columns, columns_of, row_number
 from tusk._tables.analysis.frames import Field, Frame
 from tusk._tables.analysis.groups import Groups
 from tusk._tables.analysis.projections import Item, distinct, project
-from tusk._tables.analysis.resolver import Resolver
+from tusk._tables.analysis.resolver import Resolver, reference
 from tusk._tables.analysis.scope import OuterScope
 from tusk._tables.analysis.subqueries import In, Subquery, without_in
 from tusk._tables.errors import analysis_error, quoted, refusal
@@ -20,6 +20,7 @@ from tusk._tables.plan import expressions as E
 from tusk._tables.plan import nodes
 from tusk._tables.plan.expressions import Expr, SortKey, column_for, conjuncts, is_call, joined, literal, new_column
 from tusk._tables.plan.nodes import Layout
+from tusk._tables.plan.stream_nodes import marked_unsupported
 from tusk._tables.syntax.tree import Name, Syntax
 
 _NOT_IN_JOINS = (Subquery, nodes.SingleValue, E.PythonCall)
@@ -134,7 +135,7 @@ def _by_name(resolver: Resolver, left: Frame, right: Frame, allow_missing: bool)
         project(
             resolver,
             frame,
-            [Item(side[fold(name)].column if fold(name) in side else literal(None), [name]) for name in names],
+            [Item(reference(side[fold(name)]) if fold(name) in side else literal(None), [name]) for name in names],
         )
         for frame, side in zip((left, right), sides)
     )
@@ -210,4 +211,4 @@ def set_operation(
     columns = Columns(nodes.Filter(groups.frame().node, resolver.sql("$0 > 0", count)), True)
     if keeps_duplicates:
         columns.exploded(resolver.sql("explode(array_repeat(0, $0))", count))
-    return Frame(columns.node, fields, [left])
+    return Frame(marked_unsupported(columns.node, operator.capitalize()), fields, [left])

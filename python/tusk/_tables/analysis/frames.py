@@ -14,6 +14,8 @@ from tusk._tables.plan.data_types import INT, LONG, STRING
 from tusk._tables.plan.expressions import SortKey, column_for, new_column
 from tusk._tables.plan.nodes import Source
 
+_DELAY_KEY = "spark.watermarkDelayMs"
+
 
 class Field(NamedTuple):
     name: str
@@ -28,6 +30,17 @@ class Field(NamedTuple):
     @property
     def identity(self) -> int:
         return self.origin or self.column.number
+
+    @property
+    def delay_ms(self) -> int | None:
+        """The delay of the watermark, if it is an event time."""
+        return (self.metadata or {}).get(_DELAY_KEY, self.column.naming.delay_ms)
+
+    def with_delay(self, delay_ms: int | None) -> Field:
+        if delay_ms == self.delay_ms:
+            return self
+        others = {key: value for key, value in (self.metadata or {}).items() if key != _DELAY_KEY}
+        return self._replace(metadata=others if delay_ms is None else {**others, _DELAY_KEY: delay_ms})
 
     def nullable(self) -> Field:
         return self._replace(column=self.column.but(nullable=True))

@@ -27,6 +27,7 @@ from tusk._tables.plan.expressions import (
     test,
 )
 from tusk._tables.plan.nodes import Layout
+from tusk._tables.plan.stream_nodes import EventTime, StreamingAggregate
 
 _EMPTY_SET_HAS_A_ROW = "spark.sql.analyzer.lowerEmptyGroupingSetToGlobalAggregate.enabled"
 _IN_ORDER = {"first", "last", "collect_list"}
@@ -100,8 +101,9 @@ class Groups:
         return found.but(label=expr.label, naming=expr.naming._replace(field=field))
 
     def _after(self, expr: Expr) -> Expr | None:
-        may_become_null = self._set is not None and not isinstance(expr, E.Literal)
-        if expr in self._exprs and (may_become_null or not expr.is_constant):
+        # A constant key becomes null in a rollup. In a stream, one such as current_date() changes between batches.
+        may_vary = (self._set is not None or self._input.node.is_streaming) and not isinstance(expr, E.Literal)
+        if expr in self._exprs and (may_vary or not expr.is_constant):
             return self._keys[self._exprs.index(expr)]
         if isinstance(expr, E.AggregateCall):
             if any(map(has_aggregate, expr.args)):
@@ -142,6 +144,20 @@ class Groups:
     def key(self, at: int) -> Expr:
         return self._keys[at]
 
+    def _bucket(self, keys: Sequence[Column]) -> Expr:
+        return partition_of(self._resolver, keys, int(self._resolver.settings["spark.sql.shuffle.partitions"]))
+
+    def _streaming(self, keys: Sequence[Column], values: Sequence[tuple[Column, Expr]]) -> nodes.Node:
+        """Spark's groups come by the partition that has their state."""
+        delays = [expr.naming.delay_ms for expr in self._exprs]
+        times = [EventTime(key, delay) for key, delay in zip(self._keys, delays) if delay is not None]
+        node = StreamingAggregate(self._columns.node, keys, values, times)
+        if not keys or not all(isinstance(key.type, HASHED) for key in keys):
+            return node
+        bucket = self._bucket(keys)
+        column = column_for(bucket)
+        return nodes.Compute(node, [(column, bucket)], Layout(tuple(map(SortKey, [column, *keys]))))
+
     def frame(self) -> Frame:
         if any(isinstance(expr, E.AggregateCall) and expr.distinct for expr in self._aggregates):
             functions = [(column, _with_widest_sum(expr)) for expr, column in self._aggregates.items()]
@@ -154,6 +170,8 @@ class Groups:
         columns = dict(zip(args, self._columns.of(args)))
         values = [(column, expr.with_args([columns.get(arg, arg) for arg in expr.args])) for column, expr in functions]
         keys, node = list(dict.fromkeys([*self._keys, *self._extra_keys])), self._columns.node
+        if node.is_streaming:
+            return Frame(self._streaming(keys, values), [], [self._input])
         in_python = any(is_python(expr) for _, expr in values)  # Sail runs no others beside these.
         if not keys or in_python or not all(isinstance(key.type, HASHED) for key in keys):
             return Frame(nodes.Aggregate(node, keys, values), [], [self._input])
@@ -166,9 +184,7 @@ class Groups:
         ]
         firsts = [(column_for(each), aggregate("min", each.type, each)) for each in self._columns.of(first)]
         node = nodes.Aggregate(self._columns.node, keys, [*values, *firsts])
-        bucket = partition_of(
-            self._resolver, keys, int(self._resolver.session.settings["spark.sql.shuffle.partitions"])
-        )
+        bucket = self._bucket(keys)
         order = [firsts[0][0], column := column_for(bucket), firsts[1][0]]
         if any(isinstance(expr.type, T.StringType) for _, expr in values):  # These it aggregates by sorting.
             order = keys

@@ -10,7 +10,7 @@ from pyspark.sql import types as T
 from tusk._tables.analysis.columns import Columns, columns_of
 from tusk._tables.analysis.frames import Field, Frame
 from tusk._tables.analysis.groups import Groups, has_aggregate, partition_of
-from tusk._tables.analysis.resolver import Resolver
+from tusk._tables.analysis.resolver import Resolver, reference
 from tusk._tables.analysis.scope import LATERAL_ALIAS
 from tusk._tables.errors import analysis_error
 from tusk._tables.plan import data_types as D
@@ -18,6 +18,7 @@ from tusk._tables.plan import expressions as E
 from tusk._tables.plan import nodes
 from tusk._tables.plan.expressions import Expr, SortKey, aggregate, field_of, literal, sail_cast
 from tusk._tables.plan.nodes import Layout, Node
+from tusk._tables.plan.stream_nodes import PartitionCount
 from tusk._tables.syntax import tree
 from tusk._tables.syntax.tree import Syntax
 
@@ -70,7 +71,7 @@ def _generated(columns: Columns, item: Item) -> list[Item]:
     position, element = columns.exploded(generator)
     found: list[tuple[str, Expr]] = [("pos", position)] if generator.numbered else []
     if generator.time_window:
-        found.append(("window", element.but(nullable=False)))
+        found.append(("window", element.but(nullable=False, naming=generator.naming)))
     elif generator.flat:
         found.append((generator.naming.name or "col", element))
     else:
@@ -101,7 +102,8 @@ def project(resolver: Resolver, frame: Frame, items: Sequence[Item]) -> Frame:
         else:
             source = item.expr.naming.field
             metadata = source.metadata if item.metadata is None and source else item.metadata
-            fields.append(Field(name, column, (), metadata, label=item.expr.label))
+            field = Field(name, column, (), metadata, label=item.expr.label)
+            fields.append(field.with_delay(item.expr.naming.delay_ms))
     return frame.showing(fields, columns.node)
 
 
@@ -157,7 +159,7 @@ def repartition(
         partition = partition_of(resolver, keys, wanted)  # type: ignore[arg-type]
     (column,) = columns.of([partition], [True])
     layout = Layout((SortKey(column), *frame.node.layout.order), partition=column, partitions=wanted, chosen=True)
-    if count is None and resolver.session.is_small(frame.node):
+    if count is None and resolver.session.is_small(frame.node) and not frame.node.is_streaming:
         layout = Layout(layout.order)
     if frame.node.layout.sorted_by and (keys or wanted == 1):
         layout = layout._replace(sorted_by=1 + frame.node.layout.sorted_by)
@@ -166,6 +168,10 @@ def repartition(
 
 def coalesce(resolver: Resolver, frame: Frame, count: int) -> Frame:
     columns, layout = columns_of(resolver, frame), frame.node.layout
+    if frame.node.is_streaming and layout.partition is not None and count > 1:
+        template = f"((($0 + 1L) * least({count}, $1) - 1) div $1)::int"
+        (column,) = columns.of([resolver.sql(template, layout.partition, PartitionCount())])
+        return with_layout(frame, columns.node, layout._replace(partition=column, partitions=count, chosen=True))
     if layout.partition is None and count > 1 or count >= layout.partitions > 1:
         if resolver.session.is_small(frame.node) or layout.partition or layout.sorted_by:
             return frame
@@ -192,7 +198,7 @@ def grouped(
     items = [
         key._replace(expr=groups.after(key.expr))
         if groups.key(at) == key.expr
-        else Item(groups.key(at), [name_of(key)])
+        else Item(groups.key(at).but(naming=E.Naming(delay_ms=key.expr.naming.delay_ms)), [name_of(key)])
         for at, key in enumerate(keys)
     ]
     items += [value._replace(expr=groups.after(value.expr)) for value in values]
@@ -201,7 +207,7 @@ def grouped(
 
 def distinct(resolver: Resolver, frame: Frame, keys: Sequence[Field] | None = None) -> Frame:
     """Of the rows with equal keys the first one stays."""
-    chosen = [field.column for field in (frame.fields if keys is None else keys)]
+    chosen = [reference(field) for field in (frame.fields if keys is None else keys)]
     groups = Groups(resolver, frame, chosen)
     columns = [
         groups.after(c if c in chosen else aggregate("first", c.type, c, literal(False), nullable=c.nullable))

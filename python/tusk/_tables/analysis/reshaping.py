@@ -18,6 +18,7 @@ from tusk._tables.errors import analysis_error, error, refusal
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan import expressions as E
 from tusk._tables.plan.expressions import Expr, SortKey, case, joined, literal, struct_of, test
+from tusk._tables.plan.stream_nodes import marked_unsupported
 from tusk._tables.python_functions import arrow_function, row_by_row
 from tusk._tables.value_text import summary_rows, text_of
 
@@ -88,6 +89,8 @@ def unpivot(
 
 def sample(resolver: Resolver, frame: Frame, low: float, high: float, seed: int, replaces: bool, sorts: bool) -> Frame:
     """`sorts` is for randomSplit, whose parts must see each row with the same number."""
+    if frame.node.is_streaming:
+        return frame.over(marked_unsupported(frame.node, "Sampling"))
     within, small = resolver.within(frame), resolver.session.is_small(frame.node)
     sortable = [column for column in frame.columns if not D.contains(column.type, (T.MapType, T.VariantType))]
     draw = within.sql(f"rand({seed}L)")

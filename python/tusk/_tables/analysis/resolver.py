@@ -33,6 +33,7 @@ from tusk._tables.plan.expressions import (
     struct_of,
     test,
 )
+from tusk._tables.plan.stream_nodes import Unsupported
 from tusk._tables.syntax import tree
 from tusk._tables.syntax.client_expressions import OwnFunctionCall
 from tusk._tables.syntax.query_parser import parse_expression
@@ -50,6 +51,7 @@ _ELEMENT_KEYS = {
     "transform_values": 0,
 }
 _SKIPPING = {"when", "if", "and", "or", "coalesce", "nvl", "ifnull", "nvl2"}  # They skip arguments for some rows.
+_KEEP_EVENT_TIME = {"window", "window_time"}
 _NO_STAR = "INVALID_USAGE_OF_STAR_OR_REGEX", "A star or a pattern of columns cannot be used here."
 _MISPLACED = {
     tree.SortOrder: ("UNSUPPORTED_EXPR_FOR_OPERATOR", "asc() and desc() belong in orderBy, and nowhere else."),
@@ -88,6 +90,12 @@ class Resolver:
 
     def is_small(self) -> bool:
         return self.scope.is_small()
+
+    def is_streaming(self) -> bool:
+        return self.scope.frame is not None and self.scope.frame.node.is_streaming
+
+    def _not_on_streams(self, expr: Expr, what: str, condition: str = "") -> Expr:
+        return Unsupported(expr, what, condition) if self.is_streaming() else expr
 
     def current_user(self) -> str:
         return self.session.current_user()
@@ -358,12 +366,18 @@ class Resolver:
             return self._of_outer_query(self._aggregate(item))
         if item.where:
             raise analysis_error("INVALID_SQL_SYNTAX.FUNCTION_WITH_UNSUPPORTED_SYNTAX", f"{name} takes no FILTER.")
-        return calls.build_labelled(self._use(item))
+        use = self._use(item)
+        found = calls.build_labelled(use)
+        if name in _KEEP_EVENT_TIME:
+            return found.but(naming=Naming(delay_ms=use.written[0].naming.delay_ms))
+        return self._not_on_streams(found, found.label) if name == "monotonically_increasing_id" else found
 
     def _aggregate(self, item: tree.Call) -> Expr:
         inner = copy.copy(self)
         inner.scope = self.aggregated or self.scope
         found = calls.build_labelled(inner._use(item))
+        if item.distinct:
+            found = self._not_on_streams(found, "A distinct aggregation, other than approx_count_distinct(),")
         if item.where is None:
             return found
         condition = inner.condition(item.where)
@@ -388,7 +402,8 @@ class Resolver:
         if frame:
             ends = [self.resolve(end) if isinstance(end, Syntax) else end for end in (frame.lower, frame.upper)]
             frame = E.WindowFrame(frame.counts_rows, *ends)
-        return windows.over(self, function, keys, order, frame)
+        found = windows.over(self, function, keys, order, frame)
+        return self._not_on_streams(found, found.label, "NON_TIME_WINDOW_NOT_SUPPORTED_IN_STREAMING")
 
     def _subquery(self, item: tree.ScalarSubquery | tree.Exists | tree.InSubquery) -> Expr:
         if self._plan_subquery is None:
@@ -405,6 +420,9 @@ class Resolver:
 class _TemplateResolver(Resolver):
     """Resolves the definition of a function. It sees Sail's functions, and none of the program's names."""
 
+    def _not_on_streams(self, expr: Expr, what: str, condition: str = "") -> Expr:
+        return expr
+
     def _call(self, item: tree.Call) -> Expr:
         use = self._use(item)
         if use.name.startswith("sail_"):
@@ -417,7 +435,7 @@ def reference(field: Field, spelling: str | None = None) -> Expr:
     name = field.name if spelling is None else spelling
     if field.label == LATERAL_ALIAS:
         return field.column.but(label=f"{LATERAL_ALIAS}({name})", naming=Naming(name))
-    return field.column.but(label=name, naming=Naming(name, field=field))
+    return field.column.but(label=name, naming=Naming(name, field=field, delay_ms=field.delay_ms))
 
 
 def _fresh(expr: Expr, label: str) -> Expr:

@@ -44,8 +44,10 @@ def _seed(c: Call, position: int, bits: int = 62) -> int:
 
 
 def _draw_id(c: Call) -> Expr:
-    """Differs from row to row, and in a lambda from element to element."""
+    """Differs from row to row, in a stream from batch to batch, and in a lambda from element to element."""
     found: Expr = E.RowId()
+    if c.resolver.is_streaming():
+        found = c.sql("xxhash64($0, unix_micros(now()))", found)
     for key in c.resolver.draw_keys:
         if key is None:
             raise refusal("A random value in a lambda, other than that of transform, filter or a function of maps,")
@@ -69,7 +71,7 @@ def _sparks_draws(seed: int, row_ids: pa.Array) -> pa.Array:
 def _rand(c: Call) -> Expr:
     """Sail's own function repeats its numbers in each batch of rows."""
     seed = _seed(c, 0)
-    if c.resolver.is_small() and not c.resolver.draw_keys:
+    if c.resolver.is_small() and not (c.resolver.draw_keys or c.resolver.is_streaming()):
         return c.vectorized(partial(_sparks_draws, seed), D.DOUBLE, E.RowId()).but(nullable=False)
     return c.sql(f"shiftrightunsigned(xxhash64({seed}L, $0), 11) / 9007199254740992D", _draw_id(c)).but(nullable=False)
 

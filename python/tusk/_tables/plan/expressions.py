@@ -18,11 +18,12 @@ Self = TypeVar("Self", bound="Expr")
 
 
 class Naming(NamedTuple):
-    """What a select needs to know about an expression in order to name its column."""
+    """What a select needs to know about an expression in order to name and describe its column."""
 
     name: str = ""  # The column, field or alias that the program wrote, if the expression is no more than that.
     cast_of: str = ""  # The name below one or more casts.
     field: Any = None  # The analysis' Field that `name` was resolved to.
+    delay_ms: int | None = None  # The delay of the watermark, if it is a stream's event time or a window of one.
 
 
 class Expr:

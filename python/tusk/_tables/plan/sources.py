@@ -115,35 +115,24 @@ def read_arrow_file(
             yield batch_of([batch.column(place) for place in places], names, len(batch))
 
 
-class Memory(Source):
-    """Rows in the program's process. Many of them lie in a file in memory, which Sail's process maps too."""
+class ArrowRows(Source):
+    """An Arrow table with the schema's columns, and then each row's position, partition and file name."""
 
-    def __init__(
-        self, table: pa.Table | None, schema: T.StructType, partitions: int = 1, has_size: bool = False
-    ) -> None:
-        self.schema, self._partitions, self.has_size = schema, partitions, has_size
-        rows, kinds = 0 if table is None else len(table), [arrow_type(field.dataType) for field in schema]
-        arrays = [
-            pa.array([], kind) if table is None else conformed(table.column(at), kind) for at, kind in enumerate(kinds)
-        ]
-        unit = max(1, min(rows // partitions, 1024))  # The partitions are those of SparkContext.parallelize.
-        cuts = [at * -(-rows // unit) // partitions * unit for at in range(1, partitions)]
-        places = [
-            np.arange(rows),
-            np.searchsorted(cuts, np.arange(rows), "right").astype(np.int32),
-            pa.repeat("", rows),
-        ]
-        self._table = pa.Table.from_arrays([*arrays, *places], [f"c{at}" for at in range(len(arrays) + 3)])
-        self._bytes = self._table.nbytes
-        self._path = ""
+    def __init__(self, table: pa.Table, schema: T.StructType, partitions: int) -> None:
+        self.schema = schema
+        self._partitions = partitions
+        self._table = table
+        self._bytes = table.nbytes
+        self._path = ""  # If a file has the table, Sail's process reads that.
         self._uploaded = None
-        if self._bytes > INLINE_BYTES:
-            descriptor = libc.memory_file("tusk-table")
-            weakref.finalize(self, os.close, descriptor)
-            self._path = f"/proc/{os.getpid()}/fd/{descriptor}"
-            with pa.ipc.new_file(self._path, self._table.schema) as writer:
-                writer.write_table(self._table, BATCH_ROWS)
-            self._table = pa.ipc.open_file(pa.memory_map(self._path)).read_all()
+
+    def _own_file(self, descriptor: int) -> None:
+        weakref.finalize(self, os.close, descriptor)
+        self._path = f"/proc/{os.getpid()}/fd/{descriptor}"
+
+    def _map_file(self) -> None:
+        self._table = pa.ipc.open_file(pa.memory_map(self._path)).read_all()
+        self._bytes = self._table.nbytes
 
     def describe(self) -> str:
         return "LocalTableScan"
@@ -173,3 +162,30 @@ class Memory(Source):
         )
         write_reader(read, target.tasks, [every[at] for at in places], target.tasks, out)
         return False
+
+
+class Memory(ArrowRows):
+    """Rows in the program's process. Many of them lie in a file in memory, which Sail's process maps too."""
+
+    def __init__(
+        self, table: pa.Table | None, schema: T.StructType, partitions: int = 1, has_size: bool = False
+    ) -> None:
+        self.has_size = has_size
+        rows, kinds = 0 if table is None else len(table), [arrow_type(field.dataType) for field in schema]
+        arrays = [
+            pa.array([], kind) if table is None else conformed(table.column(at), kind) for at, kind in enumerate(kinds)
+        ]
+        unit = max(1, min(rows // partitions, 1024))  # The partitions are those of SparkContext.parallelize.
+        cuts = [at * -(-rows // unit) // partitions * unit for at in range(1, partitions)]
+        places = [
+            np.arange(rows),
+            np.searchsorted(cuts, np.arange(rows), "right").astype(np.int32),
+            pa.repeat("", rows),
+        ]
+        table = pa.Table.from_arrays([*arrays, *places], [f"c{at}" for at in range(len(arrays) + 3)])
+        super().__init__(table, schema, partitions)
+        if self._bytes > INLINE_BYTES:
+            self._own_file(libc.memory_file("tusk-table"))
+            with pa.ipc.new_file(self._path, table.schema) as writer:
+                writer.write_table(table, BATCH_ROWS)
+            self._map_file()

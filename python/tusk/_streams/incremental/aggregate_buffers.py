@@ -1,0 +1,161 @@
+"""What each of Sail's aggregate functions keeps between batches, and how two such buffers are merged.
+
+Spark's other functions are made of these by `_tables/functions`: count_if of count, a percentile of collect_list.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from pyspark.sql import types as T
+
+from tusk._tables.analysis.resolver import Resolver
+from tusk._tables.errors import refusal
+from tusk._tables.plan import data_types as D
+from tusk._tables.plan import expressions as E
+from tusk._tables.plan.expressions import AggregateCall, Column, Expr, new_column, sail_cast
+
+
+class Buffers(NamedTuple):
+    function: str
+    partial: Sequence[Expr]  # Aggregates of one batch's rows.
+    old: Sequence[Column]  # The stored values.
+    new: Sequence[Column]  # The values of `partial`.
+    merged: Sequence[Expr]  # In terms of `old` and `new`.
+    result: Expr  # In terms of `old`.
+
+
+class _Templates(NamedTuple):
+    """SQL, in which old_N and new_N are the two values of the buffer N."""
+
+    # For each buffer's name, its aggregate and its merge. In the former $0 is the call, and its arguments follow.
+    buffers: dict[str, tuple[str, str]]
+    result: str = "old_value"
+
+
+def _unless_null(merge: str) -> str:
+    return f"CASE WHEN old_value IS NULL THEN new_value WHEN new_value IS NULL THEN old_value ELSE {merge} END"
+
+
+def _single(merge: str) -> _Templates:
+    return _Templates({"value": ("$0", merge)})
+
+
+def _by_key(extreme: str, keeps_old: str) -> _Templates:
+    choice = f"new_key IS NULL OR old_key {keeps_old} new_key"
+    value = ("$0", f"if({choice}, old_value, new_value)")
+    return _Templates({"value": value, "key": (f"{extreme}($2)", f"if({choice}, old_key, new_key)")})
+
+
+def _by_position(function: str, keeps_old: str) -> _Templates:
+    """$2 says whether nulls are ignored, and $3 is the row's rank in its batch."""
+    rank = "CASE WHEN NOT $2 OR $1 IS NOT NULL THEN $3 END"
+    value = (f"{function}($1, {rank})", f"if({keeps_old}, old_value, new_value)")
+    return _Templates({"value": value, "found": (f"count({rank}) > 0", "old_found OR new_found")})
+
+
+def _moments(values: dict[str, str], products: Sequence[str], result: str) -> _Templates:
+    """Keeps the count, the means, and sums of products of deviations. The merge is Chan, Golub and LeVeque's."""
+    share = "(new_n / greatest(old_n + new_n, 1D))"
+    buffers = {"n": (f"count({values['x']})::double", "old_n + new_n")}
+    for name, value in values.items():
+        buffers[name] = f"coalesce(avg({value}), 0D)", f"old_{name} + (new_{name} - old_{name}) * {share}"
+    for name in products:
+        a, b = name[0], name[1]
+        mean = f"var_pop({values[a]})" if a == b else f"covar_pop({values[a]}, {values[b]})"
+        merge = f"old_{name} + new_{name} + (new_{a} - old_{a}) * (new_{b} - old_{b}) * old_n * {share}"
+        buffers[name] = f"coalesce({mean} * count({values[a]}), 0D)", merge
+    return _Templates(buffers, result)
+
+
+def _variance(result: str) -> _Templates:
+    return _moments({"x": "$1"}, ["xx"], result)
+
+
+def _covariance(result: str) -> _Templates:
+    values = {"y": "CASE WHEN $2 IS NOT NULL THEN $1 END", "x": "CASE WHEN $1 IS NOT NULL THEN $2 END"}
+    products = [name for name in ("xx", "xy", "yy") if name in result]
+    return _moments(values, products, f"CASE WHEN old_n > 0 THEN {result} END")
+
+
+_POPULATION = "nullif(old_n, 0D)"
+_SAMPLE = "CASE WHEN old_n > 1 THEN old_n - 1 END"
+_SLOPE = "old_xy / nullif(old_xx, 0D)"
+_CONCATENATION = _unless_null("concat(old_value, new_value)")
+_SET_UNION = _unless_null("array_union(old_value, new_value)")
+_SKETCH_UNION = "hll_union(old_value, new_value, true)"
+_HASH = "CASE WHEN $1 IS NOT NULL THEN xxhash64($1) END"
+_BY_NAMES = {
+    "count": _single("old_value + new_value"),
+    "sum": _single(_unless_null("old_value + new_value")),
+    "product": _single(_unless_null("old_value * new_value")),
+    "avg": _Templates(
+        {"sum": ("coalesce(sum($1), 0D)", "old_sum + new_sum"), "n": ("count($1)::double", "old_n + new_n")},
+        f"old_sum / {_POPULATION}",
+    ),
+    "min every bool_and": _single("least(old_value, new_value)"),
+    "max any some bool_or": _single("greatest(old_value, new_value)"),
+    "bit_and": _single(_unless_null("old_value & new_value")),
+    "bit_or": _single(_unless_null("old_value | new_value")),
+    "bit_xor": _single(_unless_null("old_value ^ new_value")),
+    "first": _by_position("min_by", "old_found"),
+    "last": _by_position("max_by", "NOT new_found"),
+    "min_by": _by_key("min", "<"),
+    "max_by": _by_key("max", ">"),
+    "collect_list": _single(_CONCATENATION),
+    "collect_set": _single(_SET_UNION),
+    "mode": _Templates(
+        {"value": ("collect_list($1)", _CONCATENATION)},
+        "get(sort_array(old_value), `commonest-position`(sort_array(old_value)))",
+    ),
+    "hll_sketch_agg hll_union_agg": _single(_unless_null(_SKETCH_UNION)),
+    "approx_count_distinct": _Templates(
+        {"value": (f"hll_sketch_agg({_HASH})", _SKETCH_UNION)}, "hll_sketch_estimate(old_value)"
+    ),
+    "var_pop": _variance(f"old_xx / {_POPULATION}"),
+    "var_samp variance": _variance(f"old_xx / {_SAMPLE}"),
+    "stddev_pop": _variance(f"sqrt(old_xx / {_POPULATION})"),
+    "std stddev stddev_samp": _variance(f"sqrt(old_xx / {_SAMPLE})"),
+    "covar_pop": _covariance(f"old_xy / {_POPULATION}"),
+    "covar_samp": _covariance(f"old_xy / {_SAMPLE}"),
+    "corr": _covariance("old_xy / nullif(sqrt(old_xx * old_yy), 0D)"),
+    "regr_r2": _covariance("old_xy * old_xy / nullif(old_xx * old_yy, 0D)"),
+    "regr_slope": _covariance(_SLOPE),
+    "regr_intercept": _covariance(f"old_y - old_x * {_SLOPE}"),
+    "regr_sxx": _covariance("old_xx"),
+    "regr_sxy": _covariance("old_xy"),
+    "regr_syy": _covariance("old_yy"),
+}
+_TEMPLATES = {name: templates for names, templates in _BY_NAMES.items() for name in names.split()}
+# approx_count_distinct asks for this where a sketch would not be exact enough.
+_DISTINCT_COUNT = _Templates({"value": ("collect_set($1)", _SET_UNION)}, "size(old_value)::bigint")
+
+
+def _decimal_sum(call: AggregateCall) -> Buffers:
+    """Spark's `+` would round a wide sum. It is kept as text, as it may have more digits than Spark's types allow."""
+    old, new = new_column(D.STRING), new_column(D.STRING)
+    total = E.call("+", call.type, sail_cast(old, call.type), sail_cast(new, call.type))
+    merged = E.call("coalesce", D.STRING, sail_cast(total, D.STRING), old, new)
+    return Buffers("sum", [sail_cast(call, D.STRING)], [old], [new], [merged], sail_cast(old, call.type))
+
+
+def buffers_of(resolver: Resolver, call: Expr, rank: Expr) -> Buffers:
+    """`rank` orders the rows of a batch."""
+    assert isinstance(call, AggregateCall)
+    if call.function == "sum" and isinstance(call.type, T.DecimalType):
+        return _decimal_sum(call)
+    if call.function not in _TEMPLATES:
+        raise refusal(f"The aggregate function {call.label or call.function} on a stream")
+    templates = _DISTINCT_COUNT if call.distinct else _TEMPLATES[str(call.function)]
+    partial = [resolver.sql(text, call, *call.args, rank) for text, _ in templates.buffers.values()]
+    old = [new_column(D.stored(expr.type)) for expr in partial]
+    new = [new_column(column.type) for column in old]
+    names = [f"{age}_{name}" for age in ("old", "new") for name in templates.buffers]
+
+    def resolved(text: str) -> Expr:
+        return resolver.sql(re.sub(r"(old|new)_\w+", lambda name: f"${names.index(name[0])}", text), *old, *new)
+
+    merged = [resolved(text) for _, text in templates.buffers.values()]
+    return Buffers(str(call.function), partial, old, new, merged, resolved(templates.result))

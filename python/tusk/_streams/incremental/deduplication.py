@@ -1,0 +1,63 @@
+"""dropDuplicates and dropDuplicatesWithinWatermark."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import pyarrow as pa
+import pyarrow.compute as pc
+
+from tusk._streams.incremental.observers import event_micros
+from tusk._streams.incremental.operators import MICROS_PER_MS, BatchContext, Operator
+from tusk._streams.incremental.row_encoding import encode_rows
+from tusk._streams.incremental.spooled_rows import spooled
+from tusk._streams.incremental.stateful import Stateful, only_event_time
+from tusk._tables.plan import nodes
+from tusk._tables.plan.expressions import Column
+from tusk._tables.plan.ordering import normalized
+from tusk._tables.plan.stream_nodes import Deduplicate
+
+_DUPLICATES = "numDroppedDuplicateRows"
+
+
+class Deduplication(Stateful):
+    def __init__(self, node: Deduplicate, child: Operator, columns: Sequence[Column]) -> None:
+        # Spark prunes an event time that nothing else uses, and then finds no row late.
+        self._time = only_event_time([time for time in node.event_times if time.column in columns])
+        self._time_index = columns.index(self._time.column) if self._time else None
+        self._expires = self._time is not None and (node.within_watermark or self._time.column in node.keys)
+        super().__init__(
+            child, "dedupeWithinWatermark" if node.within_watermark else "dedupe", node.keys, self._expires
+        )
+        self._custom_metrics[_DUPLICATES] = 0
+        self._node = node
+        self._columns = columns
+        keys = [normalized(key) for key in node.keys]
+        self._fetched = list(dict.fromkeys([*columns, *keys]))
+        self._key_indices = [self._fetched.index(key) for key in keys]
+
+    def _update(self, context: BatchContext, node: nodes.Node | None) -> nodes.Node | None:
+        if node is None:
+            return None
+        on_time = (
+            self._without_late_rows(context, rows, self._time_index) for rows in context.fetch(node, self._fetched)
+        )
+        scan = spooled(map(self._first_seen, on_time), self._columns)
+        return scan and nodes.Compute(scan, [(self._node.position, scan.position)], self._node.layout)
+
+    def _first_seen(self, rows: pa.RecordBatch) -> pa.RecordBatch:
+        keys = encode_rows([rows[at] for at in self._key_indices], len(rows))
+        distinct = keys.unique()
+        new_keys = distinct.filter(self.store.get(distinct).is_null())
+        new_rows = rows.take(pc.index_in(new_keys, keys))
+        self._put(new_keys, self._expiries(new_rows), [], len(new_keys))
+        self._custom_metrics[_DUPLICATES] += len(rows) - len(new_rows)
+        return new_rows.select(range(len(self._columns)))
+
+    def _expiries(self, rows: pa.RecordBatch) -> pa.Array | None:
+        if not (self._time and self._expires):
+            return None
+        times = event_micros(rows[self._time_index])
+        if self._node.within_watermark:  # Spark takes a null for the epoch here.
+            return pc.add(times.fill_null(0), self._time.delay_ms * MICROS_PER_MS)
+        return times

@@ -1,0 +1,129 @@
+"""The operators that need no state. Each gives, for a batch, an ordinary plan in the place of a streaming one."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+import pyarrow as pa
+
+from tusk._streams.interfaces import Batch
+from tusk._tables.plan import data_types as D
+from tusk._tables.plan import expressions as E
+from tusk._tables.plan import nodes
+from tusk._tables.plan.expressions import Expr, literal
+from tusk._tables.plan.stream_nodes import PartitionCount
+from tusk._tables.session import Session
+
+MICROS_PER_MS = 1000
+_CLOCKS = ("current_timestamp", "now", "localtimestamp", "current_date", "curdate")
+
+
+class BatchContext(NamedTuple):
+    session: Session
+    batch: Batch
+    inputs: Mapping[nodes.Source, nodes.Source | None]  # By their streams.
+    input_rows: dict[nodes.Source, int]  # An operator that has seen all rows of a stream's input counts them here.
+
+    def fetch(self, node: nodes.Node, columns: Sequence[Expr]) -> Iterator[pa.RecordBatch]:
+        """Runs a query. None of the batches is empty."""
+        return filter(len, self.session.executor.batches(node, columns, streams=True))
+
+    def bound(self, expr: Expr, partitions: int = 1) -> Expr:
+        """Fills in the batch's time, and the number of partitions."""
+
+        def rule(part: Expr) -> Expr | None:
+            if E.is_call(part, *_CLOCKS):
+                now = literal(self.batch.timestamp_ms * MICROS_PER_MS, D.TIMESTAMP)
+                return self.session.resolver.cast(now, part.type)
+            return literal(partitions) if isinstance(part, PartitionCount) else None
+
+        return expr.rewritten(rule)
+
+
+class Operator:
+    def __init__(self, *children: Operator) -> None:
+        self.children = children
+
+    def run(self, context: BatchContext) -> nodes.Node | None:
+        """Returns None if it knows that there are no rows, which spares the operators above it their queries."""
+        raise NotImplementedError
+
+    def whole_stream(self) -> nodes.Source | None:
+        """Returns the stream for each of whose rows it gives exactly one, if there is such a stream."""
+        return None
+
+    def walk(self) -> Iterator[Operator]:
+        """Gives itself, and then all operators below it."""
+        yield self
+        for child in self.children:
+            yield from child.walk()
+
+
+class StaticInput(Operator):
+    def __init__(self, node: nodes.Node) -> None:
+        super().__init__()
+        self._node = node
+
+    def run(self, context: BatchContext) -> nodes.Node:
+        return self._node
+
+
+class StreamInput(Operator):
+    def __init__(self, scan: nodes.Scan) -> None:
+        super().__init__()
+        self._scan = scan
+
+    def whole_stream(self) -> nodes.Source:
+        return self._scan.source
+
+    def run(self, context: BatchContext) -> nodes.Node | None:
+        scan = self._scan
+        source = context.inputs[scan.source]
+        return None if source is None else nodes.Scan(source, scan.outputs, scan.position, scan.partition, scan.file)
+
+
+class Stateless(Operator):
+    def __init__(self, node: nodes.Node, *children: Operator) -> None:
+        super().__init__(*children)
+        self._node = node
+
+    def whole_stream(self) -> nodes.Source | None:
+        return self.children[0].whole_stream() if isinstance(self._node, (nodes.Compute, nodes.Renumber)) else None
+
+    def run(self, context: BatchContext) -> nodes.Node | None:
+        inputs = [node for child in self.children if (node := child.run(context))]
+        if len(inputs) < len(self.children):  # No join that a stream may have keeps the table's unmatched rows.
+            return None
+        node = self._node.with_children(*inputs)
+        below = node.child.layout
+        if node.layout.partition is not None and not node.layout.chosen:
+            node.layout = node.layout._replace(partitions=below.partitions)
+        if self._node.child.layout.natural and not below.natural:
+            node.layout = node.layout._replace(natural=False)
+        node.uses = [context.bound(expr, below.partitions) for expr in node.uses]
+        if isinstance(node, nodes.Compute):
+            node.values = [(column, expr) for (column, _), expr in zip(node.values, node.uses)]
+        elif isinstance(node, (nodes.Filter, nodes.Join)) and node.uses:
+            (node.condition,) = node.uses
+        elif isinstance(node, nodes.Python):
+            node.sides = [side._replace(node=child) for side, child in zip(node.sides, inputs)]
+        return node
+
+
+class Union(Operator):
+    def __init__(self, node: nodes.Union, *children: Operator) -> None:
+        super().__init__(*children)
+        self._node = node
+
+    def run(self, context: BatchContext) -> nodes.Node | None:
+        """Leaves out the empty inputs, and numbers the partitions anew."""
+        inputs, sides, partitions = [], [], 0
+        for child, (*columns, _, position) in zip(self.children, self._node.sides):
+            if node := child.run(context):
+                partition = E.call("+", D.INT, node.layout.partition or literal(0), literal(partitions))
+                inputs.append(node)
+                sides.append([*columns, partition, position])
+                partitions += node.layout.partitions
+        layout = self._node.layout._replace(partitions=partitions)
+        return nodes.Union(inputs, sides, self._node.outputs, layout) if inputs else None

@@ -1,0 +1,126 @@
+"""Turns rows into bytes and back, a column at a time. docs/formats/stream-state.md has the encoding."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import numpy as np
+import pyarrow as pa
+import pyarrow.compute as pc
+
+BYTES = pa.large_binary()
+_EMPTY = pa.scalar(b"", BYTES)
+_INT_BYTES = 4
+_NULL_LENGTH = -1
+
+
+def encode_rows(columns: Sequence[pa.Array], count: int) -> pa.Array:
+    """Equal rows get equal bytes."""
+    if not columns:
+        return pa.repeat(_EMPTY, count)
+    values = [_encoded(column) for column in columns]
+    return _joined(*map(_lengths, values), *values)
+
+
+def decode_rows(rows: pa.Array, kinds: Sequence[pa.DataType]) -> list[pa.Array]:
+    data, starts = _data_and_starts(rows)
+    position = starts + _INT_BYTES * len(kinds)
+    columns = []
+    for at, kind in enumerate(kinds):
+        lengths = _ints_at(data, starts + _INT_BYTES * at)
+        columns.append(_values_at(data, position, lengths, kind))
+        position += lengths.clip(0)
+    return columns
+
+
+def _joined(*parts: pa.Array) -> pa.Array:
+    return pc.binary_join_element_wise(*parts, _EMPTY, null_handling="replace")
+
+
+def _lengths(values: pa.Array) -> pa.Array:
+    return _encoded(pc.binary_length(values).fill_null(_NULL_LENGTH).cast(pa.int32()))
+
+
+def _byte_swapped(array: pa.Array, kind: pa.DataType) -> pa.Array:
+    """Big-endian keys lie in the store in their natural order, so a batch's windows and ids are close together."""
+    width = kind.byte_width
+    data = np.frombuffer(array.buffers()[1], np.uint8, len(array) * width, array.offset * width)
+    return pa.Array.from_buffers(kind, len(array), [None, pa.py_buffer(data.reshape(-1, width)[:, ::-1].tobytes())])
+
+
+def _offsets(sizes: np.ndarray) -> np.ndarray:
+    return np.concatenate([[0], np.cumsum(sizes)])
+
+
+def _encoded(array: pa.Array) -> pa.Array:
+    kind = array.type
+    if array.null_count == len(array):
+        return pa.nulls(len(array), BYTES)
+    if kind in (pa.string(), pa.binary()):
+        return array.cast(BYTES)
+    if pa.types.is_boolean(kind):
+        return _encoded(array.cast(pa.int8()))
+    if pa.types.is_struct(kind):
+        values = encode_rows(array.flatten(), len(array))
+    elif pa.types.is_nested(kind):
+        values = _encoded_lists(array)
+    else:
+        values = _byte_swapped(array, pa.binary(kind.byte_width)).cast(BYTES)
+    return pc.if_else(array.is_valid(), values, None) if array.null_count else values
+
+
+def _encoded_lists(lists: pa.Array) -> pa.Array:
+    offsets = lists.offsets.to_numpy()
+    elements = _encoded(lists.values[offsets[0] : offsets[-1]])
+    counts = _encoded(pa.array(np.diff(offsets), pa.int32()))
+    parts = [
+        pa.LargeListArray.from_arrays(offsets - offsets[0], part) for part in (_lengths(elements), _joined(elements))
+    ]
+    return _joined(counts, *(pc.binary_join(part, _EMPTY) for part in parts))
+
+
+def _data_and_starts(values: pa.Array) -> tuple[np.ndarray, np.ndarray]:
+    _, offsets, data = values.buffers()
+    return np.frombuffer(data, np.uint8), np.frombuffer(offsets, np.int64)[values.offset : values.offset + len(values)]
+
+
+def _ints_at(data: np.ndarray, positions: np.ndarray) -> np.ndarray:
+    return data[positions[:, None] + np.arange(_INT_BYTES)].view(">i4").ravel().astype(np.int64)
+
+
+def _values_at(data: np.ndarray, starts: np.ndarray, lengths: np.ndarray, kind: pa.DataType) -> pa.Array:
+    is_valid = lengths != _NULL_LENGTH
+    if not is_valid.any():
+        return pa.nulls(len(lengths), kind)
+    bounds = np.column_stack([starts, starts + lengths])[is_valid].ravel()
+    values_and_gaps = pa.Array.from_buffers(BYTES, len(bounds) - 1, [None, pa.py_buffer(bounds), pa.py_buffer(data)])
+    values = _decoded(values_and_gaps[::2], kind)
+    return values if is_valid.all() else values.take(pa.array(np.cumsum(is_valid) - 1, mask=~is_valid))
+
+
+def _decoded(values: pa.Array, kind: pa.DataType) -> pa.Array:
+    """None of the values is null."""
+    if kind in (pa.string(), pa.binary()):
+        return values.cast(pa.binary()).view(kind)
+    if pa.types.is_boolean(kind):
+        return _decoded(values, pa.int8()).cast(kind)
+    if pa.types.is_struct(kind):
+        fields = decode_rows(values, [field.type for field in kind])
+        return pa.Array.from_buffers(kind, len(values), [None], children=fields)
+    if pa.types.is_nested(kind):
+        return _decoded_lists(values, kind)
+    return _byte_swapped(values.cast(pa.binary(kind.byte_width)), kind)
+
+
+def _decoded_lists(values: pa.Array, kind: pa.DataType) -> pa.Array:
+    data, starts = _data_and_starts(values)
+    counts = _ints_at(data, starts)
+    offsets = _offsets(counts)
+    # From here on, arrays have an entry for each element.
+    firsts = np.repeat(offsets[:-1], counts)
+    indices = np.arange(len(firsts)) - firsts
+    lengths = _ints_at(data, np.repeat(starts, counts) + _INT_BYTES * (1 + indices))
+    bytes_before = _offsets(lengths.clip(0))[:-1]
+    positions = np.repeat(starts + _INT_BYTES * (1 + counts), counts) + bytes_before - bytes_before[firsts]
+    elements = _values_at(data, positions, lengths, kind.field(0).type)
+    return pa.Array.from_buffers(kind, len(values), [None, pa.py_buffer(offsets.astype(np.int32))], children=[elements])

@@ -1,0 +1,71 @@
+"""Rows that pass from one of a batch's queries to the next. Many of them lie on the driver's disk."""
+
+from __future__ import annotations
+
+import itertools
+import os
+import tempfile
+from collections.abc import Iterable, Iterator, Sequence
+
+import numpy as np
+import pyarrow as pa
+from pyspark.sql import types as T
+
+from tusk._tables.plan import data_types as D
+from tusk._tables.plan import nodes
+from tusk._tables.plan.expressions import Column, new_column
+from tusk._tables.plan.sources import INLINE_BYTES, ArrowRows, Memory
+
+
+def numbered_batch(arrays: Sequence[pa.Array]) -> pa.RecordBatch:
+    return pa.record_batch(list(arrays), [f"c{at}" for at in range(len(arrays))])
+
+
+def take_bytes(batches: Iterator[pa.RecordBatch], size: int) -> list[pa.RecordBatch]:
+    """Takes batches until they exceed the size, or until none is left."""
+    taken = []
+    while size >= 0 and (batch := next(batches, None)) is not None:
+        taken.append(batch)
+        size -= batch.nbytes
+    return taken
+
+
+def _with_places(batches: Iterable[pa.RecordBatch]) -> Iterator[pa.RecordBatch]:
+    start = 0
+    for batch in filter(len, batches):
+        rows = len(batch)
+        places = [np.arange(start, start + rows), np.zeros(rows, np.int32), pa.repeat("", rows)]
+        yield numbered_batch([*batch.columns, *places])
+        start += rows
+
+
+class _SpooledRows(ArrowRows):
+    def __init__(self, first: list[pa.RecordBatch], rest: Iterator[pa.RecordBatch], schema: T.StructType) -> None:
+        super().__init__(pa.Table.from_batches(first), schema, 1)
+        if sum(batch.nbytes for batch in first) > INLINE_BYTES:
+            with tempfile.TemporaryFile() as file:
+                self._own_file(os.dup(file.fileno()))
+            with pa.ipc.new_file(self._path, first[0].schema) as writer:
+                for batch in itertools.chain(first, rest):
+                    writer.write_batch(batch)
+            self._map_file()
+
+
+def _schema(columns: Sequence[Column]) -> T.StructType:
+    return T.StructType([T.StructField(f"c{at}", column.type) for at, column in enumerate(columns)])
+
+
+def _scan(source: nodes.Source, columns: Sequence[Column]) -> nodes.Scan:
+    return nodes.Scan(source, columns, *(new_column(kind, False) for kind in (D.LONG, D.INT, D.STRING)))
+
+
+def spooled(batches: Iterable[pa.RecordBatch], columns: Sequence[Column]) -> nodes.Scan | None:
+    """Consumes all batches, and returns a scan that has their arrays as these columns, or None if they have no rows."""
+    rest = _with_places(batches)
+    first = take_bytes(rest, INLINE_BYTES)
+    return _scan(_SpooledRows(first, rest, _schema(columns)), columns) if first else None
+
+
+def empty_scan(columns: Iterable[Column]) -> nodes.Scan:
+    distinct = list(dict.fromkeys(columns))
+    return _scan(Memory(None, _schema(distinct)), distinct)
