@@ -1,4 +1,4 @@
-"""One Kafka broker, which is its own controller. Its clients need confluent-kafka, which a SparkSession puts on the path."""
+"""One Kafka broker, which is its own controller. Its clients need confluent-kafka, one of the packages for tables."""
 
 import time
 from functools import cached_property

@@ -1,0 +1,23 @@
+"""How trouble with Kafka is reported."""
+
+from __future__ import annotations
+
+import sys
+
+from tusk._tables.errors import error
+
+
+def failure(text: str, condition: str = "") -> Exception:
+    return error("SparkException", condition, text)
+
+
+def warn(text: str) -> None:
+    print(f"warning: {text}", file=sys.stderr)
+
+
+def report_data_loss(fails: bool, reason: str, text: str) -> None:
+    """`fails` is the option failOnDataLoss, and `reason` is Spark's name for the case."""
+    text = f"Some data may have been lost: {text}."
+    if fails:
+        raise failure(f"{text} To go on without it, set failOnDataLoss to false.", f"KAFKA_DATA_LOSS.{reason}")
+    warn(text)

@@ -1,0 +1,84 @@
+"""A transaction holds a batch's messages and its number, which is stored as the offset of a consumer group."""
+
+from __future__ import annotations
+
+import contextlib
+import threading
+
+from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, KafkaException, TopicPartition
+from confluent_kafka.admin import ConfigResource
+
+from tusk._kafka.client import Client
+from tusk._kafka.output import Output
+from tusk._kafka.sender import Sender, SinkOptions
+
+_ABORT_SECONDS = 1
+_REPLICATION_KEYS = {
+    "__transaction_state": "transaction.state.log.replication.factor",
+    "__consumer_offsets": "offsets.topic.replication.factor",
+}
+
+
+def missing_brokers(admin: Client) -> str:
+    """Says why the cluster cannot create the topics that transactions need, or returns "". Trying would just time out."""
+    cluster = admin.call(admin.handle.list_topics, None)
+    keys = [key for topic, key in _REPLICATION_KEYS.items() if topic not in cluster.topics]
+    if not (keys and cluster.brokers):
+        return ""
+    broker = ConfigResource(ConfigResource.Type.BROKER, str(min(cluster.brokers)))
+    try:
+        settings = admin.result(admin.handle.describe_configs([broker], request_timeout=admin.timeout)[broker])
+    except KafkaException:  # Not every user may see them.
+        return ""
+    for key in keys:
+        if key in settings and int(settings[key].value) > len(cluster.brokers):
+            return f"its {key} is {settings[key].value}, which exceeds its number of brokers"
+    return ""
+
+
+def committed_batch(admin: Client, name: str) -> int | None:
+    """Returns None if there is none, or if Kafka has forgotten it."""
+    request = [ConsumerGroupTopicPartitions(name)]
+    answers = admin.handle.list_consumer_group_offsets(request, require_stable=True, request_timeout=admin.timeout)
+    partitions = admin.result(answers[name]).topic_partitions
+    for partition in partitions:
+        if partition.error:
+            raise KafkaException(partition.error)
+    return max((partition.offset for partition in partitions if partition.offset >= 0), default=None)
+
+
+class TransactionalSender(Sender):
+    """`name` is both the transactional id and the group's."""
+
+    def __init__(self, options: SinkOptions, stopping: threading.Event, name: str, seconds: float) -> None:
+        timeout_ms = int(seconds * 1000)
+        delivery_ms = min(int(options.producer["delivery.timeout.ms"]), timeout_ms)
+        settings = {"transactional.id": name, "transaction.timeout.ms": timeout_ms, "delivery.timeout.ms": delivery_ms}
+        # The broker rejects a transaction's start while it still completes the last one, which takes milliseconds.
+        super().__init__(options, stopping, {**settings, "retry.backoff.ms": 10})
+        self.transaction_seconds = seconds
+        self._is_open = False
+        with contextlib.closing(Consumer({"group.id": name, "log_level": 0})) as member:
+            self._group = member.consumer_group_metadata()
+
+    def fence(self) -> None:
+        """Afterwards, each transaction of an earlier sender is either committed or aborted."""
+        self.call(self.handle.init_transactions)
+
+    def begin(self, batch_id: int, output: Output) -> None:
+        self.find_topics(output)
+        self.handle.begin_transaction()
+        self._is_open = True
+        marker = TopicPartition(min(output.topics), 0, batch_id)
+        self.call(self.handle.send_offsets_to_transaction, [marker], self._group)
+
+    def commit(self) -> None:
+        self.call(self.handle.commit_transaction)
+        self._is_open = False
+
+    def close(self) -> None:
+        """An open transaction would hold up read_committed readers until it times out."""
+        if self._is_open:
+            with contextlib.suppress(KafkaException):
+                self.handle.abort_transaction(_ABORT_SECONDS)
+        super().close()
