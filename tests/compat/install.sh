@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Fetches what the compatibility tests drive: Hadoop's Java client, its NameNode, DataNode and MapReduce (Maven),
 # hdfs-native and PySpark (PyPI), Prometheus (Debian), and builds the judge of histories (Go). Nothing of them enters the tree. Idempotent; says what it does.
-#   install.sh hbase|airflow|connectors   fetches only that. The deep test that needs it does so itself.
+#   install.sh hbase|airflow|connectors|mariadb   fetches only that. The deep test that needs it does so itself.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 cache=${TUSK_COMPAT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/tusk-compat}
@@ -64,13 +64,27 @@ fetch_spark_connectors() {
   copy_jars "$folder" "${artifacts[@]}"
   cp "$list" "$folder/complete"
 }
+fetch_mariadb() {  # Debian's packages are only unpacked, since their installation would start a service.
+  local folder=$cache/mariadb package
+  if [ -e "$folder/complete" ]; then return; fi
+  echo "fetching MariaDB"
+  rm -rf "$folder"
+  mkdir -p "$folder"
+  cd "$folder"
+  apt-cache depends mariadb-server-core | awk '/Depends: lib(aio|numa|uring|pmem)/ { print $2 }' |
+    xargs apt-get download -qq mariadb-server{,-core} mariadb-client{,-core}
+  for package in *.deb; do dpkg-deb -x "$package" .; done
+  rm ./*.deb
+  touch complete
+}
 
 case ${1:-} in
   "") ;;
   hbase) fetch_jars HBase "$here/hbase/pom.xml" hbase; exit ;;
   airflow) fetch_packages Airflow "$here/airflow/requirements.txt" airflow --no-deps; exit ;;
+  mariadb) fetch_mariadb; exit ;;
   connectors) fetch_spark_connectors; exit ;;
-  *) echo "usage: install.sh [hbase|airflow|connectors]" >&2; exit 2 ;;
+  *) echo "usage: install.sh [hbase|airflow|connectors|mariadb]" >&2; exit 2 ;;
 esac
 fetch_jars "Hadoop's Java client" "$here/pom.xml" hadoop
 fetch_jars "Hadoop's NameNode and DataNode" "$here/server/pom.xml" server

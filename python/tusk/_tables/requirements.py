@@ -25,7 +25,8 @@ PACKAGES = (
     "fsspec>=2024.2,<2100",  # Programs need it for pandas on hdfs://. Its versions are dates.
     "scipy>=1.13,<2",
     "adbc-driver-postgresql>=1.8,<2",
-    "pymysql>=1.1.1,<2",
+    "pymysql>=1.2,<2",
+    "cryptography>=38,<100",  # PyMySQL needs it to log in without TLS. Each release has a new first number.
     "confluent-kafka>=2.6,<3",
 )
 # Tables work without these. Each is listed with what needs it.
@@ -33,6 +34,7 @@ OPTIONAL = {
     "scipy": "Machine learning and graphs",
     "adbc-driver-postgresql": "PostgreSQL's tables",
     "pymysql": "MySQL's and MariaDB's tables",
+    "cryptography": "MySQL's and MariaDB's tables",
     "confluent-kafka": "Kafka's topics",
 }
 OLDEST_PYTHON, NEWEST_PYTHON = (3, 10), (3, 14)

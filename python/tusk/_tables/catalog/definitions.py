@@ -8,6 +8,7 @@ from collections.abc import Sequence
 
 from pyspark.sql.types import StructField, StructType
 
+from tusk._tables import connectors
 from tusk._tables.analysis.frames import Frame
 from tusk._tables.catalog import partitions, saving
 from tusk._tables.catalog.catalog import GLOBAL, View, with_first_columns
@@ -204,16 +205,21 @@ class Definitions(ClauseParser):
         if self.sees("USING") or self.sees("(") and self.peek(2).key not in (",", ")", "COMMENT"):
             schema = StructType(self.listed(self.column)) if self.sees("(") else None
             self.expect("USING")
-            source = self.catalog.format_of(".".join(self.dotted_name()))
+            source = ".".join(self.dotted_name())
             options = {
                 key.lower(): value for key, value in (self.properties() if self.accept("OPTIONS") else {}).items()
             }
             self.end()
-            uris = [self.session.uri(options.pop("path"))] if "path" in options else []
-            view = View(self.session.read(source, uris, options, schema).aliased(*qualifier))
+            view = View(self._read(source, options, schema).aliased(*qualifier))
         else:
             view = self.view_of_query(qualifier, self._view_columns(Table("", parts[-1])))
         self.catalog.add_view(parts, view, is_global, replace)
+
+    def _read(self, source: str, options: dict[str, str], schema: StructType | None) -> Frame:
+        if connector := connectors.find(source):
+            return Frame.of(connector.read(self.session, options, schema, ()))
+        uris = [self.session.uri(options.pop("path"))] if "path" in options else []
+        return self.session.read(self.catalog.format_of(source), uris, options, schema)
 
     def view_of_query(self, parts: tuple[str, ...], columns: list[tuple[str, str | None]]) -> View:
         query = self.query()

@@ -1,0 +1,56 @@
+"""The data source `jdbc`."""
+
+from __future__ import annotations
+
+import datetime as dt
+import os
+import re
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from pyspark.sql import types as T
+
+from tusk._jdbc.database import Database, parse_url
+from tusk._jdbc.reading import JdbcSource
+from tusk._jdbc.writing import save
+from tusk._tables.analysis.frames import Frame
+from tusk._tables.errors import analysis_error, refusal
+from tusk._tables.settings import default_of
+from tusk._tables.value_text import time_zone
+from tusk.errors import SparkException
+
+_LEGACY_MAPPINGS = ("postgres.datetimeMapping", "mysql.bitArrayMapping", "mysql.timestampNTZMapping")
+
+
+def read(
+    session: Any, options: Mapping[str, str], schema: T.StructType | None, predicates: Sequence[str]
+) -> JdbcSource:
+    database = _database(session, options)
+    if not database.host and not os.path.exists(database.name):  # SQLite would create it.
+        raise SparkException(f"{database}: The file does not exist.")
+    source = JdbcSource(session, database, predicates)
+    if schema is not None and schema.simpleString() != source.schema.simpleString():
+        text = f"The table has the schema {source.schema.simpleString()}. To change types, use the option customSchema."
+        raise analysis_error("", text)
+    return source
+
+
+def write(session: Any, frame: Frame, options: Mapping[str, str], mode: str) -> None:
+    save(session, frame, _database(session, options), mode)
+
+
+def _database(session: Any, options: Mapping[str, str]) -> Database:
+    for key in (f"spark.sql.legacy.{name}.enabled" for name in _LEGACY_MAPPINGS):
+        if session.settings.get(key, "").lower() == "true":
+            raise refusal(f"The setting {key}")
+    database = parse_url(options, _default_zone(session))
+    database.options.refuse("keytab", "principal")
+    database.options.refuse_other_than("connectionProvider", "basic")
+    database.options.refuse_other_than("preferTimestampNanos", "false")
+    return database
+
+
+def _default_zone(session: Any) -> dt.tzinfo:
+    """Java's drivers use the zone of the JVM, and not that of Spark's session."""
+    named = re.search(r"-Duser\.timezone=(\S+)", session.context._conf.get("spark.driver.extraJavaOptions", ""))
+    return time_zone(named[1] if named else str(default_of("spark.sql.session.timeZone")))

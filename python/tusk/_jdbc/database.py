@@ -1,0 +1,82 @@
+"""Where a database is and how to log in, from a JDBC URL and its properties.
+
+A URL may hold a password, so no message quotes it.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+import os
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from urllib.parse import parse_qsl, unquote
+
+from tusk._tables.errors import refusal
+from tusk._tables.formats.options import Options, bad_option
+
+_DEFAULT_PORTS = {"postgresql": 5432, "redshift": 5439, "mysql": 3306, "mariadb": 3306}
+_SERVER = re.compile(
+    r"""(?://
+        (?:(?P<user>[^:/@]*)(?::(?P<password>.*))?@)?
+        (?P<host>[\w.-]*|\[[0-9a-fA-F:.]+\])(?::(?P<port>\d{1,5}))?(?:/|$)
+    )?(?P<name>[^/:=@]*)""",
+    re.VERBOSE,
+)
+_REDSHIFT_HOST = re.compile(r"\.redshift(-serverless)?\.amazonaws\.com")
+
+
+@dataclass(frozen=True, repr=False)
+class Database:
+    product: str  # The URL's second word.
+    host: str
+    port: int
+    name: str  # For SQLite, an absolute path.
+    properties: Mapping[str, str]  # Spark's options and the URL's parameters, by their names in lower case.
+    zone: dt.tzinfo  # The zone of the times that are stored without one.
+
+    @property
+    def options(self) -> Options:
+        return Options(self.properties, {})
+
+    def __repr__(self) -> str:
+        return f"{self.product}://{self.host}:{self.port}/{self.name}" if self.host else f"sqlite:{self.name}"
+
+
+def parse_url(options: Mapping[str, str], zone: dt.tzinfo) -> Database:
+    url = re.fullmatch(r"jdbc:(\w+):([^?;]*)([?;]?)(.*)", options.get("url", "").strip(), re.DOTALL)
+    if not url:
+        raise bad_option("Option 'url' is required, and must look like jdbc:postgresql://HOST:PORT/DATABASE.")
+    product, place, mark, query = url.groups()
+    pairs = parse_qsl(query, keep_blank_values=True, separator=";" if mark == ";" else "&")
+    parameters = {name.lower(): value for name, value in pairs}
+    if product == "sqlite":
+        return Database(product, "", 0, _sqlite_path(place), {**parameters, **options}, zone)
+    server = _server(product, place)
+    parameters |= {name: unquote(server[name]) for name in ("user", "password") if server[name]}
+    # Java's drivers disagree on whether the URL or a property wins.
+    properties = {**parameters, **options} if product == "mysql" else {**options, **parameters}
+    host = (server["host"] or "localhost").strip("[]")
+    port = int(server["port"] or _DEFAULT_PORTS[product])
+    if _REDSHIFT_HOST.search(host):
+        product = "redshift"
+    return Database(product, host, port, unquote(server["name"]), properties, zone)
+
+
+def _server(product: str, place: str) -> re.Match[str]:
+    if product not in _DEFAULT_PORTS:
+        raise refusal(f"The database jdbc:{product}")
+    if variant := re.match(r"(\w+)://", place):
+        raise refusal(f"The URL jdbc:{product}:{variant[1]}")
+    if server := _SERVER.fullmatch(place):
+        return server
+    if "," in place:
+        raise refusal("A JDBC URL with several hosts")
+    raise bad_option(f"The URL is malformed. Write it as jdbc:{product}://HOST:PORT/DATABASE?NAME=VALUE&NAME=VALUE.")
+
+
+def _sqlite_path(place: str) -> str:
+    path = unquote(place.removeprefix("file:")) if place.startswith("file:") else place
+    if not path or path.startswith(":"):
+        raise refusal("A SQLite database that is not a file")
+    return os.path.realpath(path)

@@ -1,0 +1,67 @@
+"""Translates the properties of MySQL's and MariaDB's JDBC drivers for PyMySQL."""
+
+from __future__ import annotations
+
+import datetime as dt
+import ssl
+from typing import Any
+
+from pymysql.constants import CLIENT
+
+from tusk._jdbc.database import Database
+from tusk._tables.formats.options import Options, bad_option
+from tusk._tables.formats.time_patterns import zone_of
+
+_SSL_MODES = ("DISABLED", "PREFERRED", "REQUIRED", "VERIFY_CA", "VERIFY_IDENTITY")
+_MARIADB_SSL_MODES = {"DISABLE": "DISABLED", "TRUST": "REQUIRED", "VERIFY_FULL": "VERIFY_IDENTITY"}
+_KEY_STORES = ("trustCertificateKeyStoreUrl", "clientCertificateKeyStoreUrl", "trustStore", "keyStore")
+
+
+def _ssl_mode(options: Options, product: str) -> str:
+    if mode := options.text("sslMode", "").upper().replace("-", "_"):
+        return _MARIADB_SSL_MODES.get(mode, mode)
+    if not options.flag("useSSL", True):
+        return "DISABLED"
+    if product == "mariadb" and options.flag("useSSL"):
+        return "REQUIRED" if options.flag("trustServerCertificate") else "VERIFY_IDENTITY"
+    if options.flag("verifyServerCertificate"):
+        return "VERIFY_CA"
+    return "REQUIRED" if options.flag("requireSSL") or options.flag("useSSL") else "PREFERRED"
+
+
+def _ssl_arguments(database: Database) -> dict[str, Any]:
+    mode = _ssl_mode(database.options, database.product)
+    if mode not in _SSL_MODES:
+        raise bad_option(f"sslMode must be one of {', '.join(_SSL_MODES)}.")
+    if mode in ("DISABLED", "PREFERRED"):
+        return {"ssl_disabled": mode == "DISABLED"}
+    context = ssl.create_default_context(cafile=database.options.get("serverSslCert"))
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT  # MySQL's own certificates would fail.
+    context.check_hostname = mode == "VERIFY_IDENTITY"
+    context.verify_mode = ssl.CERT_NONE if mode == "REQUIRED" else ssl.CERT_REQUIRED
+    return {"ssl": context}
+
+
+def arguments(database: Database, login_seconds: float) -> dict[str, Any]:
+    options = database.options
+    options.refuse("socketFactory", "socksProxyHost", "serverRSAPublicKeyFile", *_KEY_STORES)
+    options.refuse_other_than("forceConnectionTimeZoneToSession", "false")
+    options.refuse_other_than("zeroDateTimeBehavior", "exception", "converttonull", "convert_to_null")
+    return {
+        "host": database.host,
+        "port": database.port,
+        "user": options.get("user"),
+        "password": options.text("password", "").encode(),
+        "client_flag": CLIENT.MULTI_STATEMENTS if options.flag("allowMultiQueries") else 0,
+        "connect_timeout": 2 * login_seconds,  # It only ends an attempt that nobody waits for any more.
+        **_ssl_arguments(database),
+    }
+
+
+def stored_zone(database: Database) -> dt.tzinfo:
+    name = database.options.get("connectionTimeZone", "serverTimezone") or "LOCAL"
+    if name == "LOCAL" or not database.options.flag("preserveInstants", True):
+        return database.zone
+    if zone := zone_of(name):
+        return zone
+    raise bad_option(f"serverTimezone or connectionTimeZone is {name!r}. Name a zone, such as UTC or Europe/Paris.")

@@ -1,0 +1,121 @@
+"""Writes a scan's filters as SQL.
+
+Sail applies each filter again, so the database may pass too many rows, but never too few. That allows equality of
+strings under any collation, and rules out their order and every negation.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+import math
+import re
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+from pyspark.errors import PySparkException
+from pyspark.sql import types as T
+
+from tusk._jdbc.schemas import Column
+from tusk._jdbc.values import DAY
+from tusk._tables.plan import data_types as D
+from tusk._tables.plan import expressions as E
+from tusk._tables.plan.expressions import Expr, is_call
+from tusk.errors import SparkException
+
+_MIRRORED = {"==": "==", "!=": "!=", "<": ">", "<=": ">=", ">": "<", ">=": "<="}
+_EPOCH = dt.datetime(1970, 1, 1)
+_SAFE_DAYS = range((dt.datetime(1000, 1, 2) - _EPOCH).days, (dt.datetime(9999, 1, 1) - _EPOCH).days)
+_SAFE_TEXT = re.compile(r"[\w !#-/:-@]*", re.ASCII)  # Every encoding has these characters.
+_MOST_CHOICES = 1000
+_EXACT = (T.IntegralType, T.DecimalType)
+
+
+def time_literal(value: int, kind: T.DataType) -> str:
+    if kind == D.DATE:
+        return f"'{_EPOCH.date() + dt.timedelta(days=value)}'"
+    return f"'{_EPOCH + dt.timedelta(microseconds=value)}'"
+
+
+def _literal(value: Any, kind: T.DataType) -> str | None:
+    if value is None:
+        return None
+    if kind == D.STRING:
+        return "'" + value.replace("'", "''") + "'" if _SAFE_TEXT.fullmatch(value) else None
+    if isinstance(kind, D.DATETIMES):
+        return time_literal(value, kind) if (value if kind == D.DATE else value // DAY) in _SAFE_DAYS else None
+    if kind == D.DOUBLE:
+        return f"{value:.17e}" if math.isfinite(value) else None
+    return str(value) if isinstance(kind, (*_EXACT, T.BooleanType)) and "E" not in str(value) else None
+
+
+def _keeps_values(expr: Expr) -> bool:
+    """Whether it only widens its first argument, or unifies its NaNs."""
+    if is_call(expr, "nanvl"):
+        return isinstance(expr.args[1], E.Literal) and math.isnan(expr.args[1].value or 0)
+    if not isinstance(expr, E.Cast):
+        return False
+    source, target = expr.operand.type, expr.type
+    if not (isinstance(source, _EXACT) and isinstance(target, _EXACT)):
+        return source == target
+    old, new = D.as_decimal(source), D.as_decimal(target)
+    return new.scale >= old.scale and new.precision - new.scale >= old.precision - old.scale
+
+
+class Pushdown:
+    """Its methods return None for what must be left to Sail."""
+
+    def __init__(self, columns: Mapping[Expr, Column], quoted: Callable[[str], str], evaluate: Callable) -> None:
+        self._columns = columns
+        self._quoted = quoted
+        self._evaluate = evaluate
+
+    def condition(self, expr: Expr) -> str | None:
+        if not isinstance(expr, E.SailCall):
+            return None
+        name, args = str(expr.function), expr.args
+        if name in ("and", "or"):
+            parts = [part for part in map(self.condition, args) if part]
+            is_enough = len(parts) == len(args) or name == "and" and parts
+            return "(" + f" {name} ".join(parts) + ")" if is_enough else None
+        if name in _MIRRORED and args[0].is_constant:
+            name, args = _MIRRORED[name], args[::-1]
+        column = self._column(args[0]) if args else None
+        if not column:
+            return None
+        if name == "isnotnull":
+            return f"{column} IS NOT NULL"
+        if name == "isnull":  # MySQL's zero dates may be read as nulls.
+            return None if isinstance(args[0].type, D.DATETIMES) else f"{column} IS NULL"
+        if name in ("in", *_MIRRORED) and (values := self._values(args[1:])):
+            return _comparison(column, name, values, args[0].type)
+        return None
+
+    def _column(self, expr: Expr) -> str | None:
+        while _keeps_values(expr):
+            expr = expr.args[0]
+        column = self._columns.get(expr)
+        return self._quoted(column.name) if column and column.is_comparable else None
+
+    def _values(self, constants: Sequence[Expr]) -> list[Any] | None:
+        if len(constants) > _MOST_CHOICES or not all(each.is_constant for each in constants):
+            return None
+        values = [each.value for each in constants if isinstance(each, E.Literal)]
+        if len(values) == len(constants):
+            return values
+        try:
+            return self._evaluate(E.call("array", T.ArrayType(constants[0].type), *constants))
+        except (PySparkException, SparkException):  # The query reports it, if a row gets that far.
+            return None
+
+
+def _comparison(column: str, operator: str, values: Sequence[Any], kind: T.DataType) -> str | None:
+    texts = [text for value in values if (text := _literal(value, kind))]
+    if len(texts) < len(values):
+        return None
+    if kind == D.TIMESTAMP:  # With a day's margin it does not matter in which zone the database takes the text.
+        after = f"{column} > {time_literal(min(values) - DAY, kind)}"
+        before = f"{column} < {time_literal(max(values) + DAY, kind)}"
+        return {">": after, "<": before, "!": None}.get(operator[0], f"{after} AND {before}")
+    if operator in ("==", "in"):
+        return f"{column} IN ({', '.join(texts)})"
+    return None if kind == D.STRING else f"{column} {operator} {texts[0]}"

@@ -1,0 +1,163 @@
+"""A table or a query of a database as the source of a scan."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import partial
+from typing import Any
+
+import pyarrow as pa
+from pyspark.sql import types as T
+
+from tusk._jdbc import pool, ranges, values
+from tusk._jdbc.connection import Connection
+from tusk._jdbc.database import Database
+from tusk._jdbc.pushdown import Pushdown
+from tusk._jdbc.schemas import Column, Relation, innermost
+from tusk._tables.connectors import PartitionedSource, PartitionReader
+from tusk._tables.files import file_systems
+from tusk._tables.formats.arrow_format import read_batches
+from tusk._tables.formats.columns import arrow_schema
+from tusk._tables.formats.options import Options, bad_option
+from tusk._tables.plan import data_types as D
+from tusk._tables.plan.expressions import Expr
+from tusk._tables.plan.nodes import Scan
+from tusk._tables.plan.translation import Translation
+from tusk._tables.settings import Settings
+from tusk._tables.syntax.type_names import parse_schema
+
+_VALUE_BYTES = 12  # A guess.
+_NO_COLUMN = Column("nothing", D.INT, "1")
+
+
+def _relation(options: Options) -> Relation:
+    table, query = options.text("dbtable", "").strip(), options.text("query", "").strip().rstrip(";")
+    if bool(table) == bool(query):
+        raise bad_option("Exactly one of the options 'dbtable' and 'query' is required.")
+    return Relation(table or f"({query}\n) tusk_subquery", options.text("prepareQuery", ""))
+
+
+def option_types(options: Options, name: str, settings: Settings) -> dict[str, T.DataType]:
+    """Reads an option such as customSchema. The keys are folded names."""
+    text = options.get(name)
+    schema = D.in_session(parse_schema(text), settings) if text else T.StructType()
+    if not isinstance(schema, T.StructType):
+        raise bad_option(f"{name} must list names and types, such as 'id BIGINT, name VARCHAR(20)'.")
+    return {settings.fold(field.name): field.dataType for field in schema}
+
+
+def _with_instants(kind: T.DataType) -> T.DataType:
+    return T.ArrayType(_with_instants(kind.elementType)) if isinstance(kind, T.ArrayType) else D.TIMESTAMP
+
+
+def _with_settings(column: Column, options: Options, settings: Settings) -> Column:
+    if innermost(column.type) != D.TIMESTAMP:
+        column = column._replace(is_wall_clock=True)
+    prefers_ntz = options.flag("preferTimestampNTZ", D.session_timestamp(settings) == D.TIMESTAMP_NTZ)
+    if innermost(column.type) == D.TIMESTAMP_NTZ and not prefers_ntz:
+        column = column._replace(type=_with_instants(column.type))
+    if options.is_on("legacy.charVarcharAsString") or not options.is_on("readSideCharPadding", True):
+        column = column._replace(char_length=0)
+    return column
+
+
+def _converted(connection: Connection, array: pa.Array, column: Column) -> pa.Array:
+    try:
+        return values.converted(array, column, connection.zone)
+    except values.CONVERSION_ERRORS as error:
+        what = f"The column {column.name} cannot be read as {column.type.simpleString()}"
+        raise connection.failure(f"{what}: {error}. The option customSchema gives it another type.") from None
+
+
+def _read(database: Database, queries: Sequence[str], columns: Sequence[Column], at: int) -> Iterator[pa.RecordBatch]:
+    with pool.connected(database, for_reading=True) as connection:
+        for arrays in connection.batches(queries[at]):
+            converted = [_converted(connection, array, column) for array, column in zip(arrays, columns)]
+            yield pa.record_batch(converted, [column.name for column in columns])
+
+
+def _read_uploaded(folder: str, partition: int) -> Iterator[pa.RecordBatch]:
+    return read_batches(f"{folder}/{partition}")
+
+
+class JdbcSource(PartitionedSource):
+    has_size = False
+
+    def __init__(self, session: Any, database: Database, predicates: Sequence[str]) -> None:
+        settings = session.settings
+        options = Options(database.properties, settings)
+        self._session = session
+        self._database = database
+        self._relation = _relation(options)
+        self._dialect = pool.dialect_of(database)
+        with pool.connected(database, for_reading=True) as connection:
+            described = connection.describe(self._relation)
+            self._rows = connection.estimated_rows(self._relation)
+        session.catalog.check_distinct([column.name for column in described])
+        custom = option_types(options, "customSchema", settings)
+        columns = [_with_settings(column, options, settings) for column in described]
+        self._columns = [self._retyped(column, custom.get(settings.fold(column.name))) for column in columns]
+        self.schema = T.StructType([column.field for column in self._columns])
+        quoted = self._dialect.quoted
+        self._conditions = predicates or ranges.conditions(self.schema, database, settings, quoted) or ["1=1"]
+
+    def _retyped(self, column: Column, kind: T.DataType | None) -> Column:
+        if kind is None or D.stored(kind) == column.type:
+            return column
+        if D.stored(kind) == D.STRING:
+            return Column(column.name, D.STRING, self._dialect.AS_TEXT)
+        return column._replace(type=D.stored(kind), is_comparable=False, char_length=0)
+
+    def describe(self) -> str:
+        return f"Scan JDBCRelation({' '.join(self._relation.text.split())}) [numPartitions={self.partitions()}]"
+
+    def partitions(self) -> int:
+        return len(self._conditions)
+
+    def size(self) -> int:
+        return self._rows * len(self._columns) * _VALUE_BYTES
+
+    def columns_at(self, places: Sequence[int]) -> list[Column]:
+        return [self._columns[at] for at in places] or [_NO_COLUMN]
+
+    def reader(self, scan: Scan, places: Sequence[int], filters: Sequence[Expr]) -> PartitionReader:
+        columns = self.columns_at(places)
+        items = ", ".join(column.selection.format(self._dialect.quoted(column.name)) for column in columns)
+        pushed = self._pushed(scan, filters)
+        queries = [self._relation.select(items, " AND ".join([*pushed, f"({own}\n)"])) for own in self._conditions]
+        return partial(_read, self._database, queries, columns)
+
+    def _pushed(self, scan: Scan, filters: Sequence[Expr]) -> list[str]:
+        if not self._database.options.flag("pushDownPredicate", True):
+            return []
+        pushdown = Pushdown(dict(zip(scan.outputs, self._columns)), self._dialect.quoted, self._session.evaluate)
+        return [condition for condition in map(pushdown.condition, filters) if condition]
+
+    def write(
+        self, scan: Scan, needed: frozenset[int], filters: Sequence[Expr], translation: Translation, out: Any
+    ) -> bool:
+        if self._database.host or translation.target.explains or not translation.target.on_workers:
+            return super().write(scan, needed, filters, translation, out)
+        folder = self._session.scratch.new_folder(translation)
+        return _Uploaded(self, folder).write(scan, needed, filters, translation, out)
+
+
+class _Uploaded(PartitionedSource):
+    """SQLite's file is on the program's machine, so workers get its rows through the scratch folder."""
+
+    def __init__(self, source: JdbcSource, folder: str) -> None:
+        self._source = source
+        self._folder = folder
+
+    def partitions(self) -> int:
+        return self._source.partitions()
+
+    def reader(self, scan: Scan, places: Sequence[int], filters: Sequence[Expr]) -> PartitionReader:
+        read = self._source.reader(scan, places, filters)
+        schema = arrow_schema(T.StructType([column.field for column in self._source.columns_at(places)]))
+        file_systems.make_folders(self._folder)
+        for partition in range(self.partitions()):
+            with file_systems.create(f"{self._folder}/{partition}") as file, pa.ipc.new_stream(file, schema) as writer:
+                for batch in read(partition):
+                    writer.write_batch(batch)
+        return partial(_read_uploaded, self._folder)

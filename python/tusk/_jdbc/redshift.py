@@ -1,0 +1,51 @@
+"""Redshift, which has PostgreSQL's protocol, but no COPY from or to a client and few of its catalog's functions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import pyarrow as pa
+from pyspark.sql.pandas.types import from_arrow_type
+
+from tusk._jdbc.connection import Connection
+from tusk._jdbc.postgres import Postgres
+from tusk._jdbc.schemas import Column, Relation, decimal_type
+from tusk._tables.errors import refusal
+from tusk._tables.plan import data_types as D
+
+_FETCH_ROWS = 1000  # A cluster of one node allows no more.
+
+
+def _column(field: pa.Field) -> Column:
+    type_name = (field.metadata or {}).get(b"ADBC:postgresql:typname", b"").decode()
+    if type_name == "numeric":
+        return Column(field.name, decimal_type())
+    if type_name:
+        raise refusal(f"Redshift's type {type_name}")
+    kind = from_arrow_type(field.type, prefer_timestamp_ntz=True)
+    return Column(field.name, kind, is_comparable=kind != D.STRING)
+
+
+class Redshift(Postgres):
+    LOADS_IN_TASKS = False
+    ESCAPE_PREFIX = ""  # A backslash always begins an escape.
+
+    insert = Connection.insert
+    truncate = Connection.truncate
+    _transaction_id = Connection._transaction_id
+    _was_committed = Connection._was_committed
+
+    def _diagnosis(self, error: Exception) -> tuple[object, str]:
+        code, text = super()._diagnosis(error)
+        if "typarray" in text:
+            text = "This version of the driver cannot log in to Redshift. Install adbc-driver-postgresql==1.8.0."
+        return code, text
+
+    def describe(self, relation: Relation) -> list[Column]:
+        return [_column(field) for field in self._call(self._schema, relation)]
+
+    def batches(self, query: str) -> Iterator[list[pa.Array]]:
+        self.execute(f"BEGIN; DECLARE tusk_rows CURSOR FOR {query}")
+        while rows := self._call(self._fetch_all, f"FETCH {_FETCH_ROWS} FROM tusk_rows"):
+            yield [column.combine_chunks() for column in rows.columns]
+        self.execute("COMMIT")

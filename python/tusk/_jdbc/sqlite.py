@@ -1,0 +1,144 @@
+"""SQLite through Python's own module. Types and times are those of its JDBC driver."""
+
+from __future__ import annotations
+
+import datetime as dt
+import os
+import re
+import sqlite3
+from collections.abc import Iterator, Sequence
+from functools import partial
+
+import pyarrow as pa
+import pyarrow.compute as pc
+from pyspark.sql import types as T
+
+from tusk._jdbc import literals
+from tusk._jdbc.connection import Connection
+from tusk._jdbc.schemas import UNSIGNED_LONG, Column, Relation, Table, decimal_type
+from tusk._jdbc.values import WALL_CLOCK, instants, wall_clocks
+from tusk._tables.errors import refusal
+from tusk._tables.formats import columns
+from tusk._tables.plan import data_types as D
+
+_ROW_BYTES = 100  # A guess.
+_MILLISECONDS = pa.timestamp("ms", "UTC")
+# The first pattern that matches a declared type counts.
+_TYPES = {
+    "BOOLEAN": D.BOOLEAN,
+    "INTEGER|TINYINT|SMALLINT|INT2": D.INT,
+    "INT|MEDIUMINT": D.LONG,
+    "BIGINT|INT8|UNSIGNED BIG INT": UNSIGNED_LONG,
+    "FLOAT": D.FLOAT,
+    "REAL|DOUBLE.*": D.DOUBLE,
+    "DATE|DATETIME": D.DATE,
+    "TIMESTAMP": D.TIMESTAMP_NTZ,
+    ".*(CHAR|TEXT|CLOB).*": D.STRING,
+    "BLOB|BINARY": D.BINARY,
+}
+
+
+def _to_array(values: Sequence) -> pa.Array:
+    """Any column may hold values of any type."""
+    if len(set(map(type, values)) - {type(None)}) > 1:
+        values = [repr(value) if isinstance(value, (int, float)) else value for value in values]
+    return pa.array(values)
+
+
+def _whole_numbers(values: pa.Array) -> pa.Array:
+    """SQLite lets a column of integers hold 1.5, which must not be cut in silence."""
+    return values.cast(pa.int64())
+
+
+def _time_texts(zone: dt.tzinfo, values: pa.Array) -> pa.Array:
+    """A time is either text or a number of milliseconds."""
+    texts = values.cast(pa.string())
+    is_number = pc.match_substring_regex(texts, r"^-?\d+$")
+    micros = pc.multiply_checked(columns.only(texts, is_number).cast(pa.int64()), 1000)
+    return pc.if_else(is_number, wall_clocks(micros, zone).cast(pa.string()), texts)
+
+
+class Sqlite(Connection):
+    QUOTE = "`"  # In double quotes, the name of a missing column would be taken for a string.
+    BEGIN = "BEGIN IMMEDIATE"
+    DRIVER_ERRORS = (sqlite3.Error, sqlite3.Warning)
+    MISSING_TABLE_CODES = ("no such table",)
+
+    def _log_in(self) -> sqlite3.Connection:
+        options = self.database.options
+        options.refuse("date_class", "date_precision", "date_string_format")
+        seconds = options.number("busy_timeout", 1000 * self.login_seconds) / 1000
+        driver = sqlite3.connect(self.database.name, timeout=seconds, isolation_level=None, check_same_thread=False)
+        if options.text("foreign_keys", "").lower() in ("true", "on", "1"):
+            driver.execute("PRAGMA foreign_keys = ON")
+        return driver
+
+    def _cancel(self) -> None:
+        self._driver.interrupt()
+
+    def _diagnosis(self, error: Exception) -> tuple[object, str]:
+        return str(error).partition(":")[0], str(error)
+
+    def execute(self, statement: str) -> None:
+        self.rows(statement)
+
+    def execute_script(self, statements: str) -> None:
+        self._call(self._driver.executescript, statements)
+
+    def rows(self, query: str) -> list[tuple]:
+        return self._call(lambda: self._driver.execute(query).fetchall())
+
+    def batches(self, query: str) -> Iterator[list[pa.Array]]:
+        return self._fetch_batches(self._call(self._driver.execute, query), _to_array)
+
+    def _declared_types(self, relation: Relation) -> list[tuple[str, str]]:
+        """Python does not tell those of a query, but SQLite tells those of a view."""
+        self.execute("DROP VIEW IF EXISTS temp.tusk_query")
+        self.execute(f"CREATE TEMP VIEW tusk_query AS {relation.without_rows()}")
+        return self.rows("SELECT name, upper(type) FROM pragma_table_info('tusk_query')")
+
+    def column_names(self, relation: Relation) -> list[str]:
+        return [name for name, _ in self._declared_types(relation)]
+
+    def describe(self, relation: Relation) -> list[Column]:
+        return [self._column(relation, name, declared) for name, declared in self._declared_types(relation)]
+
+    def _column(self, relation: Relation, name: str, declared: str) -> Column:
+        word, _, rest = map(str.strip, declared.partition("("))
+        modifiers = [int(number) for number in re.findall(r"\d+", rest)[:2]]
+        kind = next((kind for pattern, kind in _TYPES.items() if re.fullmatch(pattern, word)), None)
+        if kind is None or kind == D.BINARY:  # Newer versions declare a column without a type as a BLOB.
+            return Column(
+                name, self._type_of_first_value(relation, name, modifiers) or kind or decimal_type(*modifiers)
+            )
+        if isinstance(kind, D.DATETIMES):
+            return Column(name, kind, decode=partial(_time_texts, self.zone))
+        if word in ("CHAR", "CHARACTER") and modifiers:
+            return Column(name, kind, char_length=modifiers[0])
+        if kind in (D.INT, D.LONG, UNSIGNED_LONG):
+            return Column(name, kind, is_comparable=True, decode=_whole_numbers)
+        return Column(name, kind, is_comparable=kind in (D.STRING, D.DOUBLE))
+
+    def _type_of_first_value(self, relation: Relation, name: str, modifiers: Sequence[int]) -> T.DataType | None:
+        column = self.quoted(name)
+        first = self.rows(relation.select(f"typeof({column})", f"{column} IS NOT NULL") + " LIMIT 1")
+        return {"text": D.STRING, "blob": D.BINARY}.get(first[0][0], decimal_type(*modifiers)) if first else None
+
+    def estimated_rows(self, relation: Relation) -> int:
+        return os.path.getsize(self.database.name) // _ROW_BYTES
+
+    def _parameters(self, values: pa.Array, kind: T.DataType) -> list:
+        if isinstance(kind, T.DecimalType):
+            values = literals.texts(values)
+        elif isinstance(kind, D.DATETIMES):
+            times = values if kind == D.TIMESTAMP else instants(values.cast(WALL_CLOCK), self.zone)
+            values = pc.floor_temporal(times, unit="millisecond").cast(_MILLISECONDS).view(pa.int64())
+        return values.to_pylist()
+
+    def insert(self, table: Table, schema: T.StructType, rows: pa.RecordBatch) -> None:
+        statement = f"INSERT INTO {table} ({self.quoted(*schema.names)}) VALUES ({','.join('?' * len(schema))})"
+        parameters = [self._parameters(values, field.dataType) for values, field in zip(rows.columns, schema)]
+        self._call(self._driver.executemany, statement, zip(*parameters))
+
+    def comment(self, table: Table, text: str) -> None:
+        raise refusal("The option tableComment for SQLite")
