@@ -4,6 +4,8 @@
 //   n null   b boolean   l int or long   f float   d double   s string or bytes   x4 fixed
 //   e2 SYMBOL SYMBOL     u2 TYPE TYPE (union)      r2 TYPE TYPE (record)
 //   a TYPE (array; a map is one of records)        - TYPE (a field that the result leaves out)
+#include <algorithm>
+
 #include "common/base/text.h"
 #include "kernels/kernels.h"
 
@@ -31,6 +33,12 @@ AvroType TakeAvroType(Options::List::const_iterator* next) {
   return type;
 }
 
+AvroType AvroSchemaOf(const Options& options) {
+  const Options::List words = options.All("schema");
+  auto next = words.begin();
+  return TakeAvroType(&next);
+}
+
 // Each step returns false if the block is damaged, and skips its value if `out` is null.
 class AvroDecoder {
  public:
@@ -42,6 +50,13 @@ class AvroDecoder {
       if (!Read(type, out)) return false;
     }
     return rest_.empty();
+  }
+
+  // As in Java, bytes may follow the value.
+  bool ReadMessage(const AvroType& type, std::string_view message, Builder* out) {
+    rest_ = message;
+    items_left_ += std::ssize(message);
+    return Read(type, out);
   }
 
  private:
@@ -170,36 +185,38 @@ void PutAvroLong(int64_t value, Buffer* out) {
   out->Push(static_cast<uint8_t>(zigzag));
 }
 
-void PutAvroDecimal(Int128 value, Buffer* out) {
-  int size = 1;
-  while (value >> (8 * size - 1) != 0 && value >> (8 * size - 1) != -1) ++size;
-  PutAvroLong(size, out);
-  while (size-- > 0) out->Push(static_cast<uint8_t>(value >> (8 * size)));
+void PutAvroDecimal(const AvroType& type, Int128 value, Buffer* out) {
+  constexpr size_t kSignBit = 127;
+  size_t size = type.number;
+  if (type.code != 'x') {
+    while (value >> (8 * size - 1) != 0 && value >> (8 * size - 1) != -1) ++size;
+    PutAvroLong(static_cast<int64_t>(size), out);
+  }
+  while (size-- > 0) out->Push(static_cast<uint8_t>(value >> std::min(8 * size, kSignBit)));
 }
 
-void PutAvroValue(const Column& column, int64_t row, Buffer* out);
+void PutAvroValue(const AvroType& type, const Column& column, int64_t row, Buffer* out);
 
-void PutAvroUnion(const Column& column, int64_t row, Buffer* out) {
-  if (column.field().kind == Kind::kNull) return;  // Its type is null, and no union.
+void PutAvroUnion(const AvroType& type, const Column& column, int64_t row, Buffer* out) {
   const bool is_null = column.IsNull(row);
-  PutAvroLong(is_null ? 1 : 0, out);
-  if (!is_null) PutAvroValue(column, row, out);
+  for (int64_t branch = 0; branch < std::ssize(type.parts); ++branch) {
+    if ((type.parts[branch].code == 'n') != is_null) continue;
+    PutAvroLong(branch, out);
+    if (!is_null) PutAvroValue(type.parts[branch], column, row, out);
+    return;
+  }
 }
 
-void PutAvroItems(const Column& column, int64_t row, Buffer* out) {
-  const bool is_map = column.field().kind == Kind::kMap;
-  const Column& items = column.children()[0];
+void PutAvroItems(const AvroType& item, const Column& column, int64_t row, Buffer* out) {
   const int32_t begin = column.Begin(row);
   const int32_t end = column.Begin(row + 1);
   if (end > begin) PutAvroLong(end - begin, out);
-  for (int32_t at = begin; at < end; ++at) {
-    if (is_map) PutAvroValue(items.children()[0], at, out);
-    PutAvroUnion(is_map ? items.children()[1] : items, at, out);
-  }
+  for (int32_t at = begin; at < end; ++at) PutAvroValue(item, column.children()[0], at, out);
   PutAvroLong(0, out);
 }
 
-void PutAvroValue(const Column& column, int64_t row, Buffer* out) {
+void PutAvroValue(const AvroType& type, const Column& column, int64_t row, Buffer* out) {
+  if (type.code == 'u') return PutAvroUnion(type, column, row, out);
   switch (column.field().kind) {
     case Kind::kNull:
       return;
@@ -212,25 +229,25 @@ void PutAvroValue(const Column& column, int64_t row, Buffer* out) {
     case Kind::kDouble:
       return out->Push(column.Value<double>(row));
     case Kind::kDecimal:
-      return PutAvroDecimal(column.Value<Int128>(row), out);
+      return PutAvroDecimal(type, column.Value<Int128>(row), out);
     case Kind::kString:
     case Kind::kBinary:
-      PutAvroLong(std::ssize(column.Text(row)), out);
+      if (type.code != 'x') PutAvroLong(std::ssize(column.Text(row)), out);
       return out->Append(column.Text(row));
     case Kind::kList:
     case Kind::kMap:
-      return PutAvroItems(column, row, out);
+      return PutAvroItems(type.parts[0], column, row, out);
     case Kind::kStruct:
-      for (const Column& field : column.children()) PutAvroUnion(field, row, out);
+      for (size_t at = 0; at < type.parts.size(); ++at) {
+        PutAvroValue(type.parts[at], column.children()[at], row, out);
+      }
   }
 }
 
 }  // namespace
 
 Failure DecodeAvro(const Column& input, const Options& options, Builder* out) {
-  const Options::List words = options.All("schema");
-  auto next = words.begin();
-  const AvroType type = TakeAvroType(&next);
+  const AvroType type = AvroSchemaOf(options);
   AvroDecoder decoder;
   for (int64_t block = 0; block < input.size(); ++block) {
     const int64_t count = input.children()[0].Integer(block);
@@ -241,9 +258,21 @@ Failure DecodeAvro(const Column& input, const Options& options, Builder* out) {
   return std::nullopt;
 }
 
-Failure EncodeAvro(const Column& input, const Options&, Builder* out) {
+Failure DecodeAvroMessages(const Column& input, const Options& options, Builder* out) {
+  const AvroType type = AvroSchemaOf(options);
+  AvroDecoder decoder;
   for (int64_t row = 0; row < input.size(); ++row) {
-    PutAvroValue(input, row, out->text());
+    if (decoder.ReadMessage(type, input.Text(row), out)) continue;
+    out->Truncate(row);
+    out->AddNull();
+  }
+  return std::nullopt;
+}
+
+Failure EncodeAvro(const Column& input, const Options& options, Builder* out) {
+  const AvroType type = AvroSchemaOf(options);
+  for (int64_t row = 0; row < input.size(); ++row) {
+    PutAvroValue(type, input, row, out->text());
     out->EndText();
   }
   return std::nullopt;

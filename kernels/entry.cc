@@ -16,7 +16,7 @@ constexpr std::pair<std::string_view, Kernel*> kKernels[] = {
     {"PrintCsv", PrintCsv},           {"ParseJson", ParseJson},
     {"SampleJson", SampleJson},       {"PrintJson", PrintJson},
     {"DecodeAvro", DecodeAvro},       {"EncodeAvro", EncodeAvro},
-    {"DrawDoubles", DrawDoubles}};
+    {"DrawDoubles", DrawDoubles},     {"DecodeAvroMessages", DecodeAvroMessages}};
 
 // Names and values alternate, and each ends with a byte that UTF-8 does not have.
 Options DecodeOptions(std::string_view bytes) {

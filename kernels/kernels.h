@@ -76,7 +76,9 @@ Kernel PrintJson;
 
 // Blocks as struct<count: int64, data: binary> to their records. avro.cc explains `schema`.
 Kernel DecodeAvro;
-// Structs to the bytes of a record each. Every value in them is a union of its type and null.
+// Bytes to one value each, which is null if they are damaged.
+Kernel DecodeAvroMessages;
+// Values to their bytes. They must fit `schema`, and an enum's are the indexes of its symbols.
 Kernel EncodeAvro;
 
 // struct<state: int64, index: int64> to the double with that index from Spark's XORShiftRandom.

@@ -26,6 +26,7 @@ SUBJECTS = {  # The modules of python/tusk/_tables/functions under each heading.
     "Arrays, maps and structs": "arrays collections lambdas vectors",
     "Generators": "generators",
     "JSON, CSV, XML and variants": "records",
+    "Avro": "avro",
     "Bytes and hashes": "binary hashes",
     "Types and the session": "context",
 }

@@ -92,23 +92,25 @@ void TryCsv(const Array& texts, int choices) {
   texts.Run(kernels::SplitCsv, kFields, options).Run(kernels::PrintCsv, kText, options);
 }
 
-std::vector<std::string> Recoded(std::string_view record, const Options& options) {
+std::vector<std::string> Recoded(std::string_view record, const Options& from, const Options& to) {
   Builder block(kBlock);
   block.child(0).Add<int64_t>(1);
   block.child(1).AddText(record);
   block.EndStruct();
-  const Array decoded = Array(std::move(block)).Run(kernels::DecodeAvro, kAvroRow, options);
-  return decoded.Run(kernels::EncodeAvro, kText).Texts();
+  const Array decoded = Array(std::move(block)).Run(kernels::DecodeAvro, kAvroRow, from);
+  return decoded.Run(kernels::EncodeAvro, kText, to).Texts();
 }
 
-void TryAvro(std::string_view record) {
+void TryAvro(const Array& texts, std::string_view record) {
   const Options foreign = Listed("schema", {"r5", "e2", "x", "y", "u2", "f", "d", "-", "a", "a",
                                             "n", "x2", "a", "r2", "s", "l"});
   const Options ours = Listed("schema", {"r4", "u2", "s", "n", "u2", "d", "n", "u2", "s", "n", "u2",
                                          "a", "r2", "s", "u2", "l", "n", "n"});
   for (const Options* options : {&foreign, &ours}) {
-    const std::vector<std::string> encoded = Recoded(record, *options);
-    CHECK(encoded.empty() || Recoded(encoded[0], ours) == encoded);
+    const Array messages = texts.Run(kernels::DecodeAvroMessages, kAvroRow, *options);
+    CHECK(messages.column().size() == texts.column().size());
+    const std::vector<std::string> encoded = Recoded(record, *options, ours);
+    CHECK(encoded.empty() || Recoded(encoded[0], ours, ours) == encoded);
   }
 }
 
@@ -136,7 +138,7 @@ void RunTarget(const Input& input) {
   CHECK(texts.Run(kernels::SampleJson, kTexts, json).column().size() == std::ssize(input));
 
   TryCsv(texts, input[0].tag);
-  TryAvro(input[0].bytes);
+  TryAvro(texts, input[0].bytes);
 }
 
 std::vector<Input> Seeds() {

@@ -199,13 +199,14 @@ class AvroFormat(Format):
 class _Writer:
     def __init__(self, stream: BinaryIO, schema: pa.Schema, avro_schema: Any, codec: str) -> None:
         self._stream, self._schema, self._pack, self._marker = stream, schema, _CODECS[codec][0], os.urandom(16)
+        self._words = stored_type(avro_schema, {}, "").words
         notes = {"avro.schema": json.dumps(avro_schema).encode(), "avro.codec": codec.replace("none", "null").encode()}
         stream.write(_MAGIC + _encoded(_NOTES, notes) + self._marker)
 
     def write(self, batch: pa.RecordBatch) -> None:
         rows = columns.normalized(batch, self._schema).to_struct_array()
         for start in range(0, len(rows), _BLOCK_ROWS):
-            records = kernels.run("EncodeAvro", rows.slice(start, _BLOCK_ROWS), pa.binary())
+            records = kernels.run("EncodeAvro", rows.slice(start, _BLOCK_ROWS), pa.binary(), schema=self._words)
             count = _encoded("long", len(records))
             data = streams.joined_bytes(records)
             self._stream.write(count + _encoded("bytes", self._pack(data)) + self._marker)

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import json
 import math
 import re
-from collections.abc import Container, Sequence
+from collections.abc import Container, Mapping, Sequence
 from typing import Any, NamedTuple
 
 import pyarrow as pa
@@ -13,6 +14,7 @@ from tusk._tables.errors import analysis_error, refusal
 
 _MOST_WORDS = 1 << 20  # Named types that refer to each other can double a schema at each level.
 _MOST_LEVELS = 500
+_COMMENT_OR_STRING = re.compile(r'("(?:\\.|[^"\\])*")|//[^\n]*|/\*.*?\*/', re.DOTALL)  # Java allows comments.
 _CODES = dict(null="n", boolean="b", int="l", long="l", float="f", double="d", bytes="s", string="s")
 _PRIMITIVES = {
     "null": pa.null(),
@@ -38,6 +40,20 @@ class StoredType(NamedTuple):
     words: list[str]  # How its values are encoded, in the notation of kernels/avro.cc.
     parts: Sequence[StoredType] = ()
     levels: int = 0
+    definition: Mapping[str, Any] = {}  # Its object in the schema, unless it is a union or a primitive's name.
+
+    @property
+    def branches(self) -> Sequence[StoredType]:
+        return self.parts if self.words[0].startswith("u") else [self]
+
+    @property
+    def is_nullable(self) -> bool:
+        return any(branch.kind == pa.null() for branch in self.branches)
+
+    @property
+    def non_null(self) -> StoredType:
+        """The branch that decides a union's kind."""
+        return next((branch for branch in self.branches if branch.kind == self.kind), self)
 
     def projected(self, names: Container[str | None]) -> StoredType:
         """Returns the record of which only these fields are decoded."""
@@ -117,6 +133,7 @@ def stored_type(schema: Any, named: dict[str, StoredType], namespace: str) -> St
         name = _full_name(str(schema["name"]), namespace if stated is None else stated)
         namespace = name.rpartition(".")[0]
     found = _physical_type(schema, named, namespace)
+    found = found._replace(definition=found.definition or schema)
     if _is_decimal(schema):
         found = found._replace(kind=pa.decimal128(schema["precision"], schema.get("scale", 0)))
     elif (logical := (str(schema["type"]), schema.get("logicalType"))) in _LOGICAL_TYPES:
@@ -126,26 +143,37 @@ def stored_type(schema: Any, named: dict[str, StoredType], namespace: str) -> St
     return found
 
 
-def avro_type(kind: pa.DataType, name: str, namespace: str) -> Any:
+def parse_avro_schema(text: str) -> StoredType:
+    try:
+        return stored_type(json.loads(_COMMENT_OR_STRING.sub(r"\1", text)), {}, "")
+    except (ValueError, LookupError, TypeError) as why:
+        reason = f"a type lacks {why}" if isinstance(why, KeyError) else why
+        raise analysis_error("", f"The Avro schema {text!r:.100} cannot be parsed: {reason}.") from None
+
+
+def avro_type(kind: pa.DataType, name: str, namespace: str, fixed_decimals: bool = False) -> Any:
     path = f"{namespace}.{name}".lstrip(".")
 
-    def nullable(inner: pa.DataType, inner_name: str, inner_namespace: str) -> Any:
-        return "null" if inner == pa.null() else [avro_type(inner, inner_name, inner_namespace), "null"]
+    def type_of(field: pa.Field, inner_name: str, inner_namespace: str) -> Any:
+        inner = avro_type(field.type, inner_name, inner_namespace, fixed_decimals)
+        return [inner, "null"] if field.nullable and inner != "null" else inner
 
     if pa.types.is_struct(kind):
         for field in kind:
             if not re.fullmatch(r"[^\W\d]\w*", field.name):
                 raise analysis_error("INVALID_COLUMN_NAME_AS_PATH", f"Avro allows no column {field.name!r}. Rename it.")
-        fields = [{"name": field.name, "type": nullable(field.type, field.name, path)} for field in kind]
+        fields = [{"name": field.name, "type": type_of(field, field.name, path)} for field in kind]
         return {"type": "record", "name": name, **({"namespace": namespace} if namespace else {}), "fields": fields}
     if pa.types.is_map(kind):
         if kind.key_type != pa.string():
             raise analysis_error("UNSUPPORTED_DATA_TYPE_FOR_DATASOURCE", "The keys of a map in Avro must be strings.")
-        return {"type": "map", "values": nullable(kind.item_type, name, namespace)}
+        return {"type": "map", "values": type_of(kind.item_field, name, namespace)}
     if pa.types.is_list(kind):
-        return {"type": "array", "items": nullable(kind.value_type, name, namespace)}
+        return {"type": "array", "items": type_of(kind.value_field, name, namespace)}
     if pa.types.is_decimal(kind):
-        return {"type": "bytes", "logicalType": "decimal", "precision": kind.precision, "scale": kind.scale}
+        size = (10**kind.precision).bit_length() // 8 + 1
+        physical = {"type": "fixed", "name": f"{path}.fixed", "size": size} if fixed_decimals else {"type": "bytes"}
+        return {**physical, "logicalType": "decimal", "precision": kind.precision, "scale": kind.scale}
     for (base, logical), candidate in _LOGICAL_TYPES.items():
         if kind == candidate:
             return {"type": base, "logicalType": logical}

@@ -14,6 +14,7 @@ from tusk._tables.functions import (  # noqa: F401
     aggregates,
     arithmetic,
     arrays,
+    avro,
     binary,
     collections,
     conditions,
@@ -44,11 +45,11 @@ from tusk._tables.plan.ordering import normalized
 
 # Spark has these too.
 REFUSED = """
-    approx_top_k* collate collation collations collect_union count_min_sketch counter_diff current_path from_avro
+    approx_top_k* collate collation collations collect_union count_min_sketch counter_diff current_path
     from_base32 from_protobuf from_xml histogram_numeric input_file_block_length input_file_block_start is_valid_variant
     jaro_winkler_similarity java_method kll_* measure pandas_* python_worker_logs reflect schema_of_avro
     schema_of_protobuf schema_of_variant schema_of_variant_agg schema_of_xml sentences session_window sql_keywords
-    timestamp_nanos to_avro to_protobuf to_variant_object to_xml try_reflect tuple_* unix_nanos unnest
+    timestamp_nanos to_protobuf to_variant_object to_xml try_reflect tuple_* unix_nanos unnest
     version wrap_udt
 """.split()
 REFUSED += [

@@ -122,7 +122,7 @@ def _variant_path(c: Call) -> Expr:
     return c.resolver.call("variant_get", c.args[0], literal("$" + "".join(steps)))
 
 
-def _options(c: Call, position: int) -> dict[str, str]:
+def options_of(c: Call, position: int) -> dict[str, str]:
     if position >= len(c.args) or c.types[position].keyType == D.NULL:
         return {}
     if not D.same(c.types[position], T.MapType(D.STRING, D.STRING)):
@@ -131,10 +131,10 @@ def _options(c: Call, position: int) -> dict[str, str]:
 
 
 def _format(c: Call, options_at: int, **fixed: str) -> Any:
-    return format_of(c.name.rpartition("_")[2], {**_options(c, options_at), **fixed}, dict(c.settings))
+    return format_of(c.name.rpartition("_")[2], {**options_of(c, options_at), **fixed}, dict(c.settings))
 
 
-def _among_nulls(values: pa.Array, present: pa.Array) -> pa.Array:
+def among_nulls(values: pa.Array, present: pa.Array) -> pa.Array:
     places = pc.subtract(pc.cumulative_sum(present.cast(pa.int64())), 1)
     return values.take(pc.if_else(present, places, None))
 
@@ -142,7 +142,7 @@ def _among_nulls(values: pa.Array, present: pa.Array) -> pa.Array:
 def _values_of(format: Any, kind: T.DataType, texts: pa.Array) -> pa.Array:
     present = texts.is_valid()
     values = format.parse_texts(texts.filter(present).cast(pa.string()), kind)
-    return _among_nulls(values, present)
+    return among_nulls(values, present)
 
 
 @define("from_json", "string, constant any, constant map?", label=labels.as_built)
@@ -154,7 +154,7 @@ def _parsed(c: Call) -> Expr:
     format = _format(c, 2)
     if not isinstance(kind, D.NESTED if c.name == "from_json" else T.StructType):
         raise c.mismatch("INVALID_JSON_SCHEMA")
-    if _options(c, 2).get("mode", "").upper() == "DROPMALFORMED":
+    if options_of(c, 2).get("mode", "").upper() == "DROPMALFORMED":
         raise analysis_error("PARSE_MODE_UNSUPPORTED", f"The mode of {c.name} is PERMISSIVE or FAILFAST.")
     format.check_readable(kind if isinstance(kind, T.StructType) else T.StructType().add("value", kind))
     found = c.vectorized(partial(_values_of, format, kind), kind, c.cast(c.args[0], D.STRING))
@@ -174,7 +174,7 @@ def _lines_of(format: RecordFormat, schema: T.StructType, wrapped: bool, values:
     lines = format.lines(pa.RecordBatch.from_arrays([present] if wrapped else present.flatten(), schema.names), schema)
     before, after = ('{"v":', "}\n") if wrapped else ("", "\n")
     lines = pc.utf8_slice_codeunits(lines, len(before), -len(after))
-    return _among_nulls(lines, values.is_valid())
+    return among_nulls(lines, values.is_valid())
 
 
 @define("to_json", "struct|array|map|variant, constant map?", nullable=Nullable.ALWAYS, label=labels.first(1))
@@ -202,6 +202,6 @@ def _indented(indent: str, xml: str) -> str:
 def _to_xml(c: Call) -> Expr:
     if D.contains(c.types[0], (T.TimeType, T.VariantType, *D.INTERVALS)):
         raise refusal("to_xml of a time of day, a variant or an interval")
-    indent = _options(c, 1).get("indent")
+    indent = options_of(c, 1).get("indent")
     xml = c.sail(c.name, *c.args)
     return xml if indent is None else c.python(partial(_indented, indent), D.STRING, xml)
