@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from tusk._streams.files.options import SourceOptions
-from tusk._streams.metadata_log import MetadataLog, damaged, read_record, write_record
+from tusk._streams.metadata_log import MetadataLog, damaged, write_record
 from tusk._tables.files import file_systems as fs
 
 _LEAST_RECORDS_PER_SNAPSHOT = 10
@@ -29,25 +29,23 @@ class InputFile(NamedTuple):
 class SourceLog:
     def __init__(self, folder: str, options: SourceOptions) -> None:
         self._options = options
+        self._snapshots = MetadataLog(f"{folder}/seen")
         self._records = MetadataLog(folder)
-        self._snapshot_uri = f"{folder}/seen"
-        self._snapshot_offset = -1
         self._seen: dict[str, InputFile] = {}
         self._newest_ms = 0
         self._oldest_ms = 0
         self._restore()
 
     def _restore(self) -> None:
-        if fs.status(self._snapshot_uri):
-            snapshot = read_record(self._snapshot_uri)
-            self._snapshot_offset = snapshot["offset"]
+        if self._snapshots.numbers:
+            snapshot = self._snapshots.get(self._snapshots.latest())
             self._newest_ms = snapshot["newest_ms"]
             self._oldest_ms = snapshot["oldest_ms"]
             self._remember(snapshot["files"])
-            self.require(self._snapshot_offset)
+            self.require(self._snapshots.latest())
         elif self._records.numbers and self._records.numbers[0] >= _LEAST_RECORDS_PER_SNAPSHOT - 1:
-            raise damaged(self._snapshot_uri, "is missing")
-        for number in range(self._snapshot_offset + 1, self.latest() + 1):
+            raise damaged(self._snapshots.uri(self._records.numbers[0]), "is missing")
+        for number in range(self._snapshots.latest() + 1, self.latest() + 1):
             record = self._records.get(number)
             self._remember(record["files"])
             self._forget(record["cleaned"])
@@ -84,7 +82,7 @@ class SourceLog:
         return [InputFile(*file) for file in self._records.get(number)["files"]]
 
     def is_cleaned(self, number: int) -> bool:
-        return number <= self._snapshot_offset or bool(self._records.get(number)["cleaned"])
+        return number <= self._snapshots.latest() or bool(self._records.get(number)["cleaned"])
 
     def add(self, files: Sequence[InputFile]) -> None:
         self._records.add(self.latest() + 1, {"files": files, "cleaned": []})
@@ -98,17 +96,16 @@ class SourceLog:
     def compact_if_due(self) -> None:
         """The latest record must be committed."""
         interval = max(_LEAST_RECORDS_PER_SNAPSHOT, len(self._seen) // _SNAPSHOT_FILES_PER_RECORD)
-        if self.latest() < self._snapshot_offset + interval:
+        if self.latest() < self._snapshots.latest() + interval:
             return
         for file in list(filter(self._is_expired, self._seen.values())):
             del self._seen[self._key(file.uri)]
             self._oldest_ms = max(self._oldest_ms, file.modified_ms + 1)
         snapshot = {
-            "offset": self.latest(),
             "newest_ms": self._newest_ms,
             "oldest_ms": self._oldest_ms,
             "files": list(self._seen.values()),
         }
-        write_record(self._snapshot_uri, snapshot, replace=True)
-        self._snapshot_offset = self.latest()
+        self._snapshots.add(self.latest(), snapshot)
+        self._snapshots.purge(below=self.latest())
         self._records.purge(below=self.latest())
