@@ -12,7 +12,7 @@ from unittest import mock
 
 import pyarrow as pa
 from pyspark.sql.types import StructType
-from tusk._tables.files import commits, committed_tree, listing, pending_commits, writing
+from tusk._tables.files import commits, committed_tree, listing, pending_commits, writes, writing
 from tusk._tables.files import file_systems as fs
 from tusk._tables.files.deletions import Deletion
 from tusk._tables.formats.base import Format
@@ -211,7 +211,7 @@ class FilesTest(unittest.TestCase):
 
         for name, event, right in (
             ("whole", lambda target: put(target, "b", "overwrite"), ["aa", "bb"]),
-            ("emptied", lambda target: commits.commit_without_files(target, CHANGES["overwrite"]), ["aa", ""]),
+            ("emptied", lambda target: writes.commit_without_files(target, CHANGES["overwrite"]), ["aa", ""]),
             ("begun", interrupt, ["aa"]),
             ("undone", pending_commits.repair, ["aa"]),
         ):

@@ -21,6 +21,7 @@ from tusk._ml.errors import error, require
 from tusk._ml.params import Params, names_of_class
 from tusk._tables import extensions, python_rows
 from tusk._tables.files import file_systems as fs
+from tusk._tables.files import s3_manifests
 from tusk._tables.formats import columns, format_of
 from tusk._tables.formats.parquet_format import CHECKSUMS, SCHEMA_KEY, stated_schema
 from tusk._tables.formats.vectors import VectorBatch, compressed_column
@@ -117,6 +118,7 @@ def reporting_damage(uri: str) -> Iterator[None]:
 def read_metadata(uri: str, expected: str = "") -> dict[str, Any]:
     """`expected` names a class. Its package does not count, since those of Python and Java differ."""
     with reporting_damage(uri):
+        s3_manifests.check_finished(uri)
         metadata = json.loads(fs.read_bytes(_part_files(f"{uri}/metadata")[0]))
         found = metadata["class"]
         is_expected = expected.rpartition(".")[2] in ("", found.rpartition(".")[2])

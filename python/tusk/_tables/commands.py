@@ -12,7 +12,7 @@ from tusk._tables.catalog import saving
 from tusk._tables.catalog.assignments import Assignment
 from tusk._tables.catalog.store import as_statement_failure
 from tusk._tables.errors import analysis_error, error, refusal
-from tusk._tables.files import deletions, file_systems
+from tusk._tables.files import deletions, s3_access, writes
 from tusk._tables.files.commits import Change
 from tusk._tables.plan import data_types as D
 from tusk._tables.relations import RelationPlanner
@@ -94,8 +94,9 @@ class _Writer:
         if not self._path:
             raise error("IllegalArgumentException", "", f"'path' is not specified for the format {format}.")
         uri = session.uri(self._path)
-        if self._mode != "ignore" or not file_systems.status(uri):
-            session.write(self._frame, format, uri, self._options, self._change(), self._partition_by)
+        options = s3_access.take_options([uri], self._options)
+        if self._mode != "ignore" or not writes.exists(uri):
+            session.write(self._frame, format, uri, options, self._change(), self._partition_by)
 
     def _change(self) -> Change:
         if self._mode != "overwrite":

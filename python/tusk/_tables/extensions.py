@@ -96,20 +96,18 @@ def already_saved(uri: str) -> Exception:
 @contextlib.contextmanager
 def new_folder(spark: SparkSession, path: str, overwrite: bool) -> Iterator[str]:
     """Gives an empty folder to fill, which takes the place of `path` unless an exception is raised."""
-    from tusk._tables.files import commits, deletions, staging, writing
+    from tusk._tables.files import commits, deletions, staging, writes
 
     session = spark._tables.tables
     uri = session.uri(path)
     if overwrite:
         session.catalog.store.check_outside(uri)
-    elif file_systems.status(uri):
+    elif writes.exists(uri):
         raise already_saved(uri)
     change = commits.Change(deletions.Deletion(everything=overwrite), must_be_new=not overwrite, replaces_folder=True)
-    with writing.as_write_failure(uri), commits.Write(uri, change) as write:
-        with session.executor.removed_if_killed(write.staging):
-            write.stage()
-            yield write.staging
-            write.commit([name for name, _ in staging.walk(write.staging)], marks_success=False)
+    with writes.staged(session, uri, change) as write:
+        yield write.staging
+        write.commit([name for name, _ in staging.walk(write.staging)], marks_success=False)
 
 
 def delete(spark: SparkSession, path: str) -> None:

@@ -22,7 +22,7 @@ from tusk._tables.catalog.assignments import Assignment
 from tusk._tables.catalog.catalog import Catalog
 from tusk._tables.errors import analysis_error, refusal
 from tusk._tables.executor import Executor
-from tusk._tables.files import writes
+from tusk._tables.files import s3_access, writes
 from tusk._tables.files.commits import Change
 from tusk._tables.files.scans import Files
 from tusk._tables.files.scratch import Scratch
@@ -58,11 +58,18 @@ class Session:
         self.scratch = Scratch(self.uri(name if context._on_cluster else os.path.join(context._driver.folder, name)))
         self.scratch.remove_abandoned()
         self.warehouse = self.uri(self.settings["spark.sql.warehouse.dir"])
+        self.catalog_folder = self._catalog_folder()
         self.executor = Executor(self, server)
         self.caches = Caches(self)
         self.signatures = Signatures(self.executor.server)
         self.resolver = Resolver(Scope(self, None))
         self.catalog = Catalog(self)
+
+    def _catalog_folder(self) -> str:
+        """The catalog needs atomic renames, so it is never in S3."""
+        if not s3_access.is_s3(self.warehouse):
+            return self.warehouse
+        return self.uri(f"spark-warehouse/_s3/{self.warehouse.partition('://')[2]}")
 
     def stop(self) -> None:
         self.executor.stop()
@@ -75,6 +82,8 @@ class Session:
         ).groups()  # type: ignore[union-attr]
         if not path:
             raise ValueError("Can not create a Path from an empty string")
+        if scheme and scheme.lower() in s3_access.SCHEMES:
+            return s3_access.normalized(scheme, authority or "", rest)
         if scheme not in (None, "file", "hdfs"):
             raise refusal(f"The file system of {path}")
         if scheme == "file" or scheme is None and not self.context._on_cluster:

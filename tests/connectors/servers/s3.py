@@ -1,6 +1,10 @@
 """SeaweedFS, which speaks S3."""
 
+import contextlib
+import http.client
+import http.server
 import json
+import threading
 from pathlib import Path
 
 from servers.base import PROGRAMS, Server
@@ -45,3 +49,60 @@ class S3(Server):
 
         place = {"endpoint_override": self.address, "scheme": "http", "region": "us-east-1"}
         return S3FileSystem(access_key=ACCESS_KEY, secret_key=SECRET_KEY, allow_bucket_creation=True, **place)
+
+
+class _Forwarder(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True
+
+    def _body(self):
+        """Chunks keep their framing."""
+        if self.headers["Transfer-Encoding"] != "chunked":
+            return self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        body = bytearray()
+        while True:
+            line = self.rfile.readline()
+            size = int(line, 16)
+            body += line + self.rfile.read(size + len(b"\r\n"))
+            if not size:
+                return body
+
+    def _forward(self):
+        body = self._body()
+        self.server.requests.append((self.command, self.path))
+        status, headers, content = self.server.intercept(self) or self._answer_of_server(body)
+        self.send_response_only(status)
+        for name, value in {"Content-Length": len(content), **headers}.items():
+            self.send_header(name, value)
+        self.end_headers()
+        self.wfile.write(content)
+
+    def _answer_of_server(self, body):
+        with contextlib.closing(http.client.HTTPConnection(self.server.target)) as connection:
+            connection.request(self.command, self.path, body, dict(self.headers))
+            answer = connection.getresponse()
+            headers = {name: value for name, value in answer.getheaders() if name != "Transfer-Encoding"}
+            return answer.status, headers, answer.read()
+
+    do_GET = do_HEAD = do_PUT = do_POST = do_DELETE = _forward
+
+
+class Proxy(http.server.ThreadingHTTPServer):
+    """Records the requests to a server. `intercept` may answer one itself, with a status, headers and content."""
+
+    request_queue_size = 128
+
+    def __init__(self, server, intercept=lambda request: None):
+        super().__init__(("127.0.0.1", 0), _Forwarder)
+        self.target = server.address
+        self.intercept = intercept
+        self.requests = []
+        self.url = f"http://127.0.0.1:{self.server_port}"
+        threading.Thread(target=self.serve_forever, args=[0.05], daemon=True).start()
+
+    def handle_error(self, request, client_address):
+        """Tests kill clients and servers."""
+
+    def server_close(self):
+        self.shutdown()
+        super().server_close()

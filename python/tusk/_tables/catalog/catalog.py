@@ -20,7 +20,7 @@ from tusk._tables.analysis.resolver import Resolver
 from tusk._tables.catalog import linked_partitions, managed_folders
 from tusk._tables.catalog.store import Database, Store, Table, as_statement_failure, check_name
 from tusk._tables.errors import analysis_error, error, quoted, refusal, replaced_input
-from tusk._tables.files import deletions, file_systems, listing, pending_commits
+from tusk._tables.files import deletions, file_systems, listing, pending_commits, s3_manifests
 from tusk._tables.files.partition_names import DEFAULT_PARTITION, folder_name
 from tusk._tables.functions.draws import FRESH_SEEDS
 from tusk._tables.plan import data_types as D
@@ -104,7 +104,7 @@ def _with_named_default_partitions(resolver: Resolver, frame: Frame, table: Tabl
     if not strings or not file_systems.status(root):
         return frame
     # Columns without that partition stay plain, so that filters on them still skip folders.
-    paths = deletions.matching(root, table.partition_columns, [{}], file_systems.children)
+    paths = deletions.committed_matching(root, table.partition_columns, {})
     folders = {folder for path in paths for folder in path.split("/")}
     named = [name for name in strings if folder_name(name, None) in folders]
     return _rewritten(resolver, frame, dict.fromkeys(named, f"coalesce($0, '{DEFAULT_PARTITION}')"))
@@ -132,7 +132,7 @@ class Catalog:
 
     @property
     def store(self) -> Store:
-        return Store(self.session.warehouse)
+        return Store(self.session.warehouse, self.session.catalog_folder)
 
     @property
     def global_views(self) -> dict[str, View]:
@@ -241,7 +241,10 @@ class Catalog:
         folder = self.session.uri(parts[-1]) if is_path else self.writable_folder(self.table(parts, "REPAIR TABLE"))
         if is_path and not file_systems.status(folder):
             raise analysis_error("PATH_NOT_FOUND", f"Path does not exist: {file_systems.shown(folder)}.")
-        pending_commits.repair(folder)
+        if file_systems.is_s3(folder):
+            s3_manifests.repair(folder)
+        else:
+            pending_commits.repair(folder)
         self.session.caches.refresh(folder)
 
     def frame(self, parts: Parts, draws_anew: bool = False) -> Frame:

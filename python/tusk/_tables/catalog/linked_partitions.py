@@ -11,7 +11,7 @@ from tusk._tables.analysis.frames import Frame
 from tusk._tables.catalog.assignments import Assignment
 from tusk._tables.catalog.store import Link, Table
 from tusk._tables.errors import analysis_error
-from tusk._tables.files import deletions, file_systems, listing
+from tusk._tables.files import deletions, listing
 from tusk._tables.files.partition_names import Values, path_of
 from tusk._tables.plan import data_types as D
 
@@ -32,8 +32,7 @@ def check_untouched(table: Table, wanted: Values) -> None:
 
 def frame(session: Any, table: Table, root: str) -> Frame:
     """Returns the rows of the partitions in the table's folder, and those of the linked ones."""
-    exists = file_systems.status(root)
-    folders = deletions.matching(root, table.partition_columns, [{}], file_systems.children) if exists else []
+    folders = deletions.committed_matching(root, table.partition_columns, {})
     locations = [link["location"] for link in table.links]
     hidden = [*paths(table, {}), *table.dropped]
     # A linked folder may be inside the table's, so that cannot be read as a whole.

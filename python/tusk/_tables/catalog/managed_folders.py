@@ -2,6 +2,7 @@
 
 A managed table's folder is first parked under a hidden name, where it is found by the table's old and new name alike.
 Then one rename in the catalog decides. Nothing is created, so a table can be dropped when its quota is used up.
+S3 cannot rename, so there the old folder stays until the catalog has changed.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ from collections.abc import Iterator
 
 from tusk._tables.catalog.store import Store, Table
 from tusk._tables.errors import analysis_error
-from tusk._tables.files import commits, staging
+from tusk._tables.files import commits, s3_commits, staging
 from tusk._tables.files import file_systems as fs
 
 
@@ -23,7 +24,7 @@ def _prefix(table: Table) -> str:
 
 def current(table: Table, home: str) -> str:
     """Returns where the rows are. `home` is where they belong."""
-    if table.kind == "MANAGED" and not fs.status(home):
+    if table.kind == "MANAGED" and not fs.is_s3(home) and not fs.status(home):
         for entry in fs.children(fs.parent(home)):
             if entry.name.startswith(_prefix(table)) and table.name in entry.name.split("-")[2:]:
                 return entry.uri
@@ -40,7 +41,7 @@ def check_deletable(folder: str) -> None:
     """Renaming a folder needs no rights in it, so those are tried out where it holds what others own."""
     user = fs.user(folder)
     found = fs.status(folder)
-    if not found or not found.is_folder or staging.is_link(folder):
+    if not found or not found.is_folder or staging.is_link(folder) or fs.is_s3(folder):
         return
     entries = fs.children(folder)
     if entries and (found.owner != user or not found.permission & stat.S_IWUSR):
@@ -90,9 +91,20 @@ def dropping(table: Table, home: str) -> Iterator[None]:
         return
     commits.settle(home)
     check_deletable(home)
-    with _parked(table, home, "") as parked:
+    with contextlib.nullcontext(home) if fs.is_s3(home) else _parked(table, home, "") as folder:
         yield
-    delete_unused(parked)
+    delete_unused(folder)
+
+
+def _rename_by_copying(store: Store, table: Table, home: str, new_name: str) -> None:
+    new_home = staging.below(fs.parent(home), new_name)
+    try:
+        s3_commits.copy_folder(home, new_home)
+    except OSError:
+        delete_unused(new_home)
+        raise
+    store.rename(table, new_name)
+    delete_unused(home)
 
 
 def rename(store: Store, table: Table, home: str, new_name: str) -> None:
@@ -102,6 +114,9 @@ def rename(store: Store, table: Table, home: str, new_name: str) -> None:
     unpark(table, home)
     if not _has_folder(table, home):
         store.rename(table, new_name)
+        return
+    if fs.is_s3(home):
+        _rename_by_copying(store, table, home, new_name)
         return
     commits.settle(home)
     with _parked(table, home, new_name) as parked:

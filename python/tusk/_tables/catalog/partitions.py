@@ -5,7 +5,6 @@ from __future__ import annotations
 import dataclasses
 import decimal
 import re
-import shutil
 from collections.abc import Sequence
 from functools import partial
 
@@ -15,9 +14,8 @@ from tusk._tables.catalog import linked_partitions, managed_folders, saving
 from tusk._tables.catalog.catalog import Catalog
 from tusk._tables.catalog.store import Table
 from tusk._tables.errors import analysis_error, error, quoted, refusal
-from tusk._tables.files import commits, deletions, file_systems
+from tusk._tables.files import deletions, file_systems, writes
 from tusk._tables.files.commits import Change
-from tusk._tables.files.committed_tree import CommittedTree, consistently
 from tusk._tables.files.deletions import Deletion
 from tusk._tables.files.listing import list_files
 from tusk._tables.files.partition_names import DEFAULT_PARTITION, Values, path_of
@@ -79,13 +77,10 @@ def partition_paths(catalog: Catalog, table: Table, wanted: Values) -> list[str]
         text = f"The partition command is invalid. Table {quoted(*table.parts)} is not partitioned."
         raise analysis_error("INVALID_PARTITION_OPERATION.PARTITION_SCHEMA_IS_EMPTY", text)
     root = catalog.location(table)
-
-    def paths(tree: CommittedTree) -> list[str]:
-        return deletions.matching(root, table.partition_columns, [wanted], tree.children) if tree.status(root) else []
-
     locations = [link["location"] for link in table.links]
     locations += [f"{root}/{path}" for path in table.dropped]
-    own = [path for path in consistently(paths, quoted(*table.parts)) if f"{root}/{path}" not in locations]
+    folders = deletions.committed_matching(root, table.partition_columns, wanted)
+    own = [path for path in folders if f"{root}/{path}" not in locations]
     return sorted({*own, *linked_partitions.paths(table, wanted)})
 
 
@@ -103,7 +98,7 @@ def whole_path(table: Table, values: Values) -> str:
 def _commit(catalog: Catalog, table: Table, deletion: Deletion, new_folders: Sequence[str] = ()) -> None:
     root = catalog.writable_folder(table)
     change = Change(deletion, new_folders=new_folders, check=partial(catalog.check_unchanged, table))
-    commits.commit_without_files(root, change)
+    writes.commit_without_files(root, change)
     catalog.session.caches.refresh(root)
 
 
@@ -209,15 +204,14 @@ def load(catalog: Catalog, table: Table, source: str, moves: bool, overwrite: bo
             raise analysis_error("", f"Another program has just loaded a file of the same name into {folder}.")
 
     deletion = saving.overwritten(catalog, table, values) if overwrite else Deletion()
-    with commits.Write(root, Change(deletion, check=check)) as write:
+    with writes.begin(root, Change(deletion, check=check)) as write:
         write.stage()
         staged = below(write.staging, path)
         file_systems.make_folders(staged)
         taken = {entry.name for entry in file_systems.children(folder)}
         names += [_unused_name(entry.name, taken) for entry in sources]
         for entry, name in zip(sources, names):
-            with file_systems.open_file(entry.uri) as reader, file_systems.create(f"{staged}/{name}") as writer:
-                shutil.copyfileobj(reader, writer, 8 << 20)
+            file_systems.copy(entry, f"{staged}/{name}")
         write.commit([f"{path}/{name}".lstrip("/") for name in names], marks_success=False)
     catalog.store.restore_partitions(table, [path])
     if moves:

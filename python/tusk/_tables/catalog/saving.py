@@ -14,7 +14,7 @@ from tusk._tables.catalog.assignments import Assignment
 from tusk._tables.catalog.catalog import Catalog, already_exists
 from tusk._tables.catalog.store import Table
 from tusk._tables.errors import analysis_error, quoted
-from tusk._tables.files import commits, deletions, listing, pending_commits, staging
+from tusk._tables.files import commits, deletions, listing, pending_commits, s3_access, staging
 from tusk._tables.files import file_systems as fs
 from tusk._tables.files.commits import Change
 from tusk._tables.files.deletions import Deletion
@@ -114,6 +114,7 @@ def _create_filled(catalog: Catalog, table: Table, rows: Frame, old: Table | Non
 
 
 def create_table(catalog: Catalog, table: Table, rows: Frame | None = None, mode: str = "error") -> None:
+    table.options = s3_access.take_options([catalog.home(table)], table.options)
     old = catalog.rival(table)
     if old and mode == "ignore":
         return
@@ -137,6 +138,7 @@ def create_table(catalog: Catalog, table: Table, rows: Frame | None = None, mode
 def append(catalog: Catalog, wanted: Table, frame: Frame, has_format: bool) -> None:
     """saveAsTable adds rows only to a table that is as the program describes it."""
     table = catalog.table(wanted.parts, "saveAsTable")
+    s3_access.take_options([catalog.home(table)], wanted.options)
     buckets = wanted.buckets and [wanted.buckets[0], *(catalog.column_names(table, n) for n in wanted.buckets[1:])]
     for what, given, kept in (
         ("format", has_format and not wanted.is_hive and wanted.format, table.format),

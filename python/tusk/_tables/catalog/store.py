@@ -100,8 +100,9 @@ def as_statement_failure() -> Iterator[None]:
 class Store:
     """Names are in lower case. Adding what exists is a FileExistsError."""
 
-    def __init__(self, warehouse: str) -> None:
+    def __init__(self, warehouse: str, catalog_folder: str = "") -> None:
         self.warehouse = warehouse.rstrip("/")
+        self._catalog_folder = catalog_folder.rstrip("/") or self.warehouse
 
     def database(self, name: str) -> Database | None:
         if name == "default":
@@ -205,7 +206,7 @@ class Store:
             raise analysis_error("LOCATION_ALREADY_EXISTS", text)
 
     def _uri(self, *names: str) -> str:
-        return "/".join([self.warehouse, "_catalog", *names])
+        return "/".join([self._catalog_folder, "_catalog", *names])
 
     def _names(self, *names: str) -> list[str]:
         files = (entry.name for entry in file_systems.children(self._uri(*names)))

@@ -8,12 +8,12 @@ import errno
 import json
 import time
 import uuid
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Container, Sequence
 from typing import NamedTuple
 from urllib.parse import quote
 
 from tusk._tables.errors import analysis_error, error
-from tusk._tables.files import deletions, partition_names, pending_commits, staging
+from tusk._tables.files import deletions, partition_names, pending_commits, s3_manifests, staging
 from tusk._tables.files import file_systems as fs
 from tusk._tables.files.deletions import Deletion
 from tusk._tables.files.pending_commits import PENDING, SUCCESS, UNDECIDED
@@ -50,6 +50,11 @@ def already_exists(uri: str) -> Exception:
     return analysis_error("PATH_ALREADY_EXISTS", text)
 
 
+def unknown_outcome(failure: OSError) -> Exception:
+    text = f"The outcome of this statement is unknown: {failure}. Look at the table before you repeat it."
+    return error("SparkException", "COMMIT_OUTCOME_UNKNOWN", text)
+
+
 def decide(source: str, target: str, replace: bool = False) -> None:
     """The rename by which a statement takes effect. After an OSError it has not, even if a reply was lost."""
     try:
@@ -60,21 +65,53 @@ def decide(source: str, target: str, replace: bool = False) -> None:
         try:
             is_done = not fs.status(source) and fs.status(target)
         except OSError:
-            text = f"The outcome of this statement is unknown: {failure}. Look at the table before you repeat it."
-            raise error("SparkException", "COMMIT_OUTCOME_UNKNOWN", text) from None
+            raise unknown_outcome(failure) from None
         if not is_done:
             raise
 
 
+def decide_after(definition: Definition, decide_rows: Callable[[], None]) -> None:
+    """Is for a catalog in another file system. The definition goes first, because it can be taken back."""
+    before = fs.read_bytes(definition.uri) if fs.status(definition.uri) else b""
+    decide(definition.draft, definition.uri, definition.replaces)
+    try:
+        decide_rows()
+    except OSError:
+        if before:
+            fs.write_bytes(definition.draft, before)
+            fs.rename(definition.draft, definition.uri, replace=True)
+        else:
+            fs.delete(definition.uri)
+        raise
+
+
 def settle(target: str) -> None:
     """Afterwards the folder holds exactly the table."""
+    if fs.is_s3(target):
+        s3_manifests.settle(target)
+        return
     for folder in reversed([target, *pending_commits.enclosing(target)]):
         pending_commits.settle(folder)
 
 
-def commit_without_files(target: str, change: Change) -> None:
-    with Write(target, change) as write:
-        write.commit([])
+def check_staged(files: list[str], found: Container[str], folder: str) -> None:
+    if missing := next((name for name in files if name not in found), None):
+        text = f"{missing} has gone from {fs.shown(folder)}, so nothing was written. Write again."
+        raise error("SparkException", "TASK_WRITE_FAILED", text)
+
+
+def numbered(files: list[str]) -> dict[str, str]:
+    """Returns the final name of each staged file."""
+    numbers: dict[str, int] = {}
+    final_names = {}
+    for name in files:
+        folder, slash, base = name.rpartition("/")
+        if base.startswith(UNNUMBERED):
+            rest = base.removeprefix(UNNUMBERED)
+            number = numbers.setdefault(rest.rpartition("-c")[0], len(numbers))
+            base = f"part-{number:05}-{rest}"
+        final_names[name] = folder + slash + base
+    return final_names
 
 
 class Write:
@@ -99,6 +136,7 @@ class Write:
         staging.remove_abandoned(home)
         self.staging = below(home, staging.new_name())
         self.envelope = below(home, staging.new_name())  # It becomes the lock, and later the name of the trash.
+        self.leftovers = [self.staging, self.envelope]  # They can be deleted whenever the writer has been killed.
         self._is_staged = False
         self._name = staging.new_name()
         self._work = f"{self.envelope}/{self._name}"
@@ -110,7 +148,7 @@ class Write:
     def __exit__(self, kind: object, failure: BaseException | None, trace: object) -> None:
         if failure is None:
             return
-        for uri in (self.staging, self.envelope):
+        for uri in self.leftovers:
             with contextlib.suppress(OSError):
                 staging.delete_trash(uri)
         if self._makes_target:
@@ -151,22 +189,14 @@ class Write:
     def _prepare(self, files: list[str]) -> list[str]:
         """Leaves just these files in the staging folder, and returns their final names."""
         found = dict(staging.walk(self.staging))
-        if missing := next((name for name in files if name not in found), None):
-            text = f"{missing} has gone from {fs.shown(self.staging)}, so nothing was written. Write again."
-            raise error("SparkException", "TASK_WRITE_FAILED", text)
+        check_staged(files, found, self.staging)
         for name in found.keys() - {*files, *partition_names.folders_above(files)}:
             fs.delete(found[name].uri)
-        numbers: dict[str, int] = {}
-        final = []
-        for name in dict.fromkeys(files):
-            folder, slash, base = name.rpartition("/")
-            if base.startswith(UNNUMBERED):
-                rest = base.removeprefix(UNNUMBERED)
-                number = numbers.setdefault(rest.rpartition("-c")[0], len(numbers))
-                base = f"part-{number:05}-{rest}"
-                fs.rename(found[name].uri, f"{self.staging}/{folder}{slash}{base}")
-            final.append(folder + slash + base)
-        return final
+        final_names = numbered(files)
+        for name, final in final_names.items():
+            if final != name:
+                fs.rename(found[name].uri, f"{self.staging}/{final}")
+        return list(final_names.values())
 
     def _publish_as_new(self) -> bool:
         """Returns False if another writer has made the folder meanwhile."""
@@ -269,18 +299,4 @@ class Write:
         elif holds_definition:
             decide(token, definition.uri, definition.replaces)
         else:
-            self._decide_in_two_steps(token, definition)
-
-    def _decide_in_two_steps(self, token: str, definition: Definition) -> None:
-        """The definition goes first, because it can be taken back."""
-        before = fs.read_bytes(definition.uri) if fs.status(definition.uri) else b""
-        decide(definition.draft, definition.uri, definition.replaces)
-        try:
-            decide(token, f"{self._work}/decided")
-        except OSError:
-            if before:
-                fs.write_bytes(definition.draft, before)
-                fs.rename(definition.draft, definition.uri, replace=True)
-            else:
-                fs.delete(definition.uri)
-            raise
+            decide_after(definition, lambda: decide(token, f"{self._work}/decided"))

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import itertools
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import NamedTuple, TypeVar
 
 from tusk._tables.errors import error
 from tusk._tables.files import file_systems as fs
 from tusk._tables.files import pending_commits
 from tusk._tables.files.pending_commits import PENDING, SUCCESS, PendingCommit, View
+from tusk._tables.files.s3_tree import S3Tree
 from tusk._tables.files.staging import below
 
 Result = TypeVar("Result")
@@ -67,6 +68,15 @@ class CommittedTree:
         self._hidden: dict[str, str] = {}
         self._elsewhere: dict[str, str] = {}
         self._added: dict[str, dict[str, fs.Entry]] = {}  # By folder.
+        self._s3 = S3Tree()
+        self.visited: set[str] = set()  # The arguments of `status` and `children`.
+
+    def prefetch(self, entries: Iterable[fs.Entry], recursive: bool) -> None:
+        """Announces calls of `children`, so that S3 needs fewer requests and can overlap them."""
+        self._s3.prefetch([entry.uri for entry in entries if entry.is_folder and fs.is_s3(entry.uri)], recursive)
+
+    def prefetch_statuses(self, uris: Iterable[str]) -> None:
+        self._s3.prefetch_statuses(list(filter(fs.is_s3, uris)))
 
     def _watch(self, folder: str) -> None:
         if folder in self._marks:
@@ -88,12 +98,18 @@ class CommittedTree:
 
     def status(self, uri: str) -> fs.Entry | None:
         """A walk begins with this call."""
+        self.visited.add(uri)
+        if fs.is_s3(uri):
+            return self._s3.status(uri)
         for folder in [*pending_commits.enclosing(uri), uri]:
             self._watch(folder)
         entry = fs.status(uri)
         return entry if entry and self._is_shown(entry) else self._added.get(fs.parent(uri), {}).get(uri)
 
     def children(self, folder: str) -> list[fs.Entry]:
+        self.visited.add(folder)
+        if fs.is_s3(folder):
+            return self._s3.children(folder)
         entries = fs.children(folder)
         if folder not in self._marks and _needs_watching(entries):
             self._watch(folder)
@@ -105,6 +121,8 @@ class CommittedTree:
         return sorted({**shown, **self._added.get(folder, {})}.values())
 
     def stored(self, entry: fs.Entry) -> fs.Entry:
+        if fs.is_s3(entry.uri):
+            return self._s3.stored(entry)
         return entry._replace(uri=self._elsewhere.get(entry.uri, entry.uri))
 
     def is_current(self, strict: bool, patient: bool) -> bool:
@@ -115,15 +133,15 @@ class CommittedTree:
                 return False
             if now.folder != before.folder and (strict or now.views):
                 return False
-        return True
+        return self._s3.is_current(strict)
 
 
-def consistently(read: Callable[[CommittedTree], Result], what: str) -> Result:
-    """Repeats `read` until no commit has come in between."""
+def consistently(read: Callable[[CommittedTree], Result], what: str, strict: bool = True) -> Result:
+    """Repeats `read` until no commit has come in between. `strict` is that of `is_current`, for the first attempts."""
     start = time.monotonic()
     for attempt in itertools.count():
         waited = time.monotonic() - start
-        strict = attempt < _STRICT_ATTEMPTS or waited < PATIENCE_SECONDS
+        strict = strict and (attempt < _STRICT_ATTEMPTS or waited < PATIENCE_SECONDS)
         if not strict and waited > _GIVE_UP_SECONDS:
             break
         tree = CommittedTree()

@@ -14,6 +14,7 @@ from pyspark.sql.types import StructField
 from tusk._tables.errors import analysis_error, error
 from tusk._tables.files import file_systems as fs
 from tusk._tables.files import partition_names, staging, stream_logs
+from tusk._tables.files.committed_tree import CommittedTree, consistently
 from tusk._tables.files.partition_names import Values
 from tusk._tables.files.pending_commits import PENDING, SUCCESS
 from tusk._tables.files.staging import below
@@ -73,6 +74,19 @@ def matching(root: str, columns: Sequence[StructField], wanted: Sequence[Values]
             if agreeing := unconstrained + by_key.get(partition_names.key_of(value, column), []):
                 found += [below(entry.name, rest) for rest in matching(entry.uri, inner, agreeing, children)]
     return found
+
+
+def committed_matching(root: str, columns: Sequence[StructField], wanted: Values) -> list[str]:
+    """Returns the partitions that a reader sees."""
+
+    def paths(tree: CommittedTree) -> list[str]:
+        entry = tree.status(root)
+        if not entry:
+            return []
+        tree.prefetch([entry], recursive=len(columns) > 1 and not wanted)
+        return matching(root, columns, [wanted], tree.children)
+
+    return consistently(paths, fs.shown(root))
 
 
 def _written(target: str, deletion: Deletion, new_files: Sequence[str], children: Children) -> list[str]:

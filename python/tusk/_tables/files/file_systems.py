@@ -26,6 +26,7 @@ from tusk._tables.files.s3_settings import S3Settings
 
 WRITE_BUFFER_BYTES = 1 << 20
 _COPY_BYTES = 10 << 20
+_REPLACED = "It was replaced while it was being read. Create the DataFrame again."
 
 
 class Entry(NamedTuple):
@@ -188,8 +189,25 @@ def open_file(uri: str, expected_version: int = 0) -> BinaryIO:
     file = system.open(path)
     if expected_version and expected_version != file.version:
         file.close()
-        raise os_error(errno.ESTALE, "It was replaced while it was being read. Create the DataFrame again.")
+        raise os_error(errno.ESTALE, _REPLACED)
     return file
+
+
+def open_listed(uri: str, size: int, expected_version: int = 0) -> BinaryIO:
+    """An object of S3 cannot grow, so one that no longer has its listed size is refused too."""
+    file = open_file(uri, expected_version)
+    if is_s3(uri) and file.size != size:  # type: ignore[attr-defined]
+        raise os_error(errno.ESTALE, _REPLACED)
+    return file
+
+
+def read_listed(uri: str, size: int) -> bytes:
+    """Reads an object of S3 by a single request."""
+    bucket, path = _resolve(uri)
+    if size and len(data := bucket.first_bytes(path, size + 1)) == size:
+        return data
+    with open_listed(uri, size) as file:
+        return file.read()
 
 
 def version(uri: str) -> int:
@@ -246,6 +264,13 @@ def rename(source: str, target: str, replace: bool = False) -> None:
     """It is atomic, so S3 refuses it. Without `replace` an existing target is a FileExistsError."""
     system, path = _resolve(source)
     system.rename(path, split_uri(target)[1], replace)
+
+
+def delete_object(uri: str) -> None:
+    """Deletes one key of S3, and never a folder of that name."""
+    bucket, path = _resolve(uri)
+    with contextlib.suppress(FileNotFoundError):
+        bucket.delete_file(path)
 
 
 def delete(uri: str, recursive: bool = True) -> None:

@@ -54,6 +54,10 @@ def name_pattern(glob: str) -> re.Pattern:
         raise PatternError(f"Illegal file pattern: {failure.msg} in {glob}") from None
 
 
+def _enters_all_folders(names: list[str]) -> bool:
+    return set(names[:-1]) == {"*"}
+
+
 def matches(tree: Tree, uri: str, is_hidden: Callable[[str], bool] = lambda name: False) -> list[Entry]:
     system, path = fs.split_uri(uri)
     found = []
@@ -62,7 +66,9 @@ def matches(tree: Tree, uri: str, is_hidden: Callable[[str], bool] = lambda name
         plain = next((index for index, name in enumerate(names) if GLOB.search(name)), len(names))
         start = tree.status(f"{system}/" + "/".join(names[:plain]))
         level = [start] if start else []
-        for name in names[plain:]:
+        for at, name in enumerate(names[plain:], plain):
+            if hasattr(tree, "prefetch"):
+                tree.prefetch(level, recursive=_enters_all_folders(names[at:]))
             wanted = name_pattern(name)
             level = [
                 child

@@ -136,7 +136,10 @@ def find_roots(
         return [entry] if (entry := tree.status(uri)) else []
 
     def walk(tree: CommittedTree) -> tuple[CommittedTree, list[list[Root]]]:
-        return tree, [[(root, list(_leaves(tree, root))) for root in named(tree, uri)] for uri in uris]
+        tree.prefetch_statuses(uri for uri in uris if not globs.GLOB.search(uri))
+        by_uri = [named(tree, uri) for uri in uris]
+        tree.prefetch((root for roots in by_uri for root in roots), recursive=True)
+        return tree, [[(root, list(_leaves(tree, root))) for root in roots] for roots in by_uri]
 
     logged = stream_logs.logged_names(uris[0]) if len(uris) == 1 else None
     tree, matches = consistently(walk, ", ".join(map(fs.shown, uris[:3])))

@@ -65,6 +65,13 @@ class Bucket:
     def open(self, path: str) -> Download:
         return Download(self._client, self._full(path), self._settings)
 
+    def first_bytes(self, path: str, most: int) -> bytes:
+        from pyarrow import dataset  # It is slow to load, but only its fragments open a file without a request.
+
+        fragment = dataset.IpcFileFormat().make_fragment(self._full(path), self._client, file_size=most)
+        with self._explained(path):
+            return fragment.open().read_at(most, 0)
+
     def create(self, path: str) -> Upload:
         self._check_writable()
         return Upload(self._client, self._full(path), self._settings)

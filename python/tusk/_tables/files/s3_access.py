@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import os
+import re
 from collections.abc import Iterable, Mapping
 from functools import partial
 
+from tusk._driver.settings import S3_PREFIX
 from tusk._tables.files import s3_settings
 from tusk._tables.files.s3_settings import Lookup, S3Settings
 from tusk.context import SparkContext
@@ -25,18 +28,28 @@ def bucket_of(uri: str) -> str:
     return uri.split("/", 3)[2]
 
 
+def normalized(scheme: str, bucket: str, path: str) -> str:
+    if not re.fullmatch(r"[\w.-]+", bucket):  # The path is not shown, since it may hold a secret.
+        raise ValueError("A path of S3 is s3a://BUCKET/KEY. Give credentials as fs.s3a.access.key and fs.s3a.secret.key")
+    return f"{scheme.lower()}://{bucket}/{os.path.normpath('/' + path).lstrip('/')}"
+
+
 def configure(lookup: Lookup) -> None:
     """Gives Hadoop's keys to a process that has no SparkContext."""
     global _without_context
     _without_context = lookup
 
 
-def take_options(uris: Iterable[str], options: Mapping[str, str]) -> None:
-    """Keys among a reader's or writer's options stay with the bucket, as they do in Hadoop's cache of file systems."""
-    keys = {key.lower(): value for key, value in options.items() if key.lower().startswith("fs.s3")}
+def take_options(uris: Iterable[str], options: Mapping[str, str]) -> dict[str, str]:
+    """Keys among a reader's or writer's options stay with the bucket, as they do in Hadoop's cache of file systems.
+
+    Returns the other options.
+    """
+    keys = {key.lower(): value for key, value in options.items() if key.lower().startswith(S3_PREFIX)}
     context = SparkContext._active_spark_context
     if keys and context:
         context._hadoop.bucket_options.update({bucket_of(uri): keys for uri in uris if is_s3(uri)})
+    return {key: value for key, value in options.items() if key.lower() not in keys}
 
 
 def _of_program(context: SparkContext, bucket: str, key: str) -> str | None:

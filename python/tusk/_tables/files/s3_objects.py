@@ -16,6 +16,7 @@ from tusk._tables.files.s3_client import explained
 from tusk._tables.files.s3_settings import S3Settings
 
 _LEAST_REQUEST_BYTES = 1 << 20
+_MOST_READ_AHEAD_BYTES = 12 << 20
 _PART_BYTES = 10 << 20  # Arrow's size for the parts of an upload.
 _MOST_UNSENT_BYTES = 3 * _PART_BYTES
 
@@ -33,6 +34,7 @@ class Download(io.RawIOBase):
         self._path = path
         self._settings = settings
         self._file = self._open()
+        self.size = self._file.size()
         self.version = _version(self._file)
         self._position = 0
         self._buffer = b""
@@ -49,11 +51,11 @@ class Download(io.RawIOBase):
         return True
 
     def seek(self, offset: int, whence: int = os.SEEK_SET) -> int:
-        self._position = offset + (0, self._position, self._file.size())[whence]
+        self._position = offset + (0, self._position, self.size)[whence]
         return self._position
 
     def read(self, size: int | None = -1) -> bytes:
-        left = max(self._file.size() - self._position, 0)
+        left = max(self.size - self._position, 0)
         size = left if size is None or size < 0 else min(size, left)
         if not size:
             return b""
@@ -72,8 +74,10 @@ class Download(io.RawIOBase):
         return len(data)
 
     def _fetch(self, size: int) -> None:
-        size = min(max(size, _LEAST_REQUEST_BYTES), self._file.size())
-        start = min(self._position, self._file.size() - size)
+        if 0 <= self._position - self._buffer_start <= len(self._buffer):  # The reader goes straight on.
+            size = max(size, min(2 * len(self._buffer), _MOST_READ_AHEAD_BYTES))
+        start = min(self._position, max(self.size - _LEAST_REQUEST_BYTES, 0))  # Footers are read backwards.
+        size = min(max(size, _LEAST_REQUEST_BYTES), self.size - start)
         with explained(self._path, self._settings):
             data = self._file.read_at(size, start)
         if _version(self._open()) != self.version:  # Arrow cannot make a request depend on the ETag.

@@ -16,7 +16,7 @@ import pyarrow as pa
 from pyspark.sql import types as T
 
 from tusk._tables.errors import analysis_error, quoted, refusal, replaced_input
-from tusk._tables.files import file_systems, locality
+from tusk._tables.files import file_systems, locality, overlap, read_ahead, s3_access
 from tusk._tables.files.host import Host
 from tusk._tables.files.listing import DECLARED_COLUMNS, File, Listing, list_files, plan_splits
 from tusk._tables.files.locality import Part
@@ -47,7 +47,8 @@ def _version_of(uri: str) -> int:
 def _with_versions(parts: Sequence[tuple[int, Part]]) -> list[tuple[int, Part]]:
     """Each split opens its file by name. Those that share a file must not read two files that had the name in turn."""
     shared = {split.uri for _, part in parts for split, _ in part if split.length < split.file_size}
-    versions = {uri: _version_of(uri) for uri in shared}
+    apply = overlap.results if any(map(file_systems.is_s3, shared)) else map
+    versions = dict(zip(shared, apply(_version_of, shared)))
     return [
         (number, [(split._replace(version=versions.get(split.uri, 0)), values) for split, values in part])
         for number, part in parts
@@ -70,6 +71,7 @@ class _Reader:
             names,
         )
         self._kinds = [D.arrow_type(field.dataType) for field in source.partition_schema]
+        self._access = s3_access.Access(source.uris)
 
     def _batches(self, splits: Sequence[Split]) -> Iterator[pa.RecordBatch]:
         wanted = [at for at in self._places if at < len(self._schema)]
@@ -84,6 +86,10 @@ class _Reader:
 
     def __call__(self, at: int) -> Iterator[pa.RecordBatch]:
         number, part = self._parts[at]
+        with read_ahead.attached([split for split, _ in part]) as splits:
+            yield from self._read(at, number, [(split, values) for split, (_, values) in zip(splits, part)])
+
+    def _read(self, at: int, number: int, part: Part) -> Iterator[pa.RecordBatch]:
         position = at << 40  # Only the order matters, and a partition may have several parts.
         for splits, values in self._runs(part):
             constants = [
@@ -103,6 +109,12 @@ class _Reader:
                 ]
                 yield batch_of([*batch.columns, *arrays], self._names, rows)
                 position += rows
+
+
+def _reading_ahead(function: Callable[[Run], Any], access: s3_access.Access, run: Run) -> Any:
+    """`access` takes effect by being pickled."""
+    with read_ahead.attached(run) as splits:
+        return function(splits)
 
 
 def _pickled_results(function: Callable[[Run], Any], runs: Sequence[Run], at: int) -> Iterator[pa.RecordBatch]:
@@ -160,7 +172,7 @@ class Files(Source):
         self.uris = list(uris)
         self._locate = locate
         self._is_outdated = False
-        self._options = dict(options)
+        self._options = s3_access.take_options(uris, options)
         if "basepath" in options:
             self._options["basepath"] = session.uri(options["basepath"])
         self._options.setdefault("timezone", session.settings["spark.sql.session.timeZone"])
@@ -238,7 +250,7 @@ class Files(Source):
 
     def raise_if_damaged(self) -> None:
         """Sail does not say which Parquet file it could not read, so our reader looks for it: footers first."""
-        if self.format.name != "parquet":
+        if self.format.name != "parquet" or any(map(file_systems.is_s3, self.uris)):
             return
         deadline = time.monotonic() + SEARCH_SECONDS
         for wanted in (range(0), range(len(self.data_schema))):
@@ -261,6 +273,7 @@ class Files(Source):
 
     def _run(self, function: Callable[[Run], Any], splits: Sequence[Split]) -> list[Any]:
         executor = self._session.executor
+        function = partial(_reading_ahead, function, s3_access.Access(self.uris))
         partition_of = {split: at for at, part in enumerate(self._parts) for split, _ in part}
         groups = itertools.groupby(splits, lambda split: partition_of.get(split, split))
         parts: list[Part] = [[(split, ()) for split in group] for _, group in groups]
@@ -372,6 +385,8 @@ class Files(Source):
         """Has Sail read the files itself, if that pays and is safe."""
         target = translation.target
         if self.format.name != "parquet" or not target.reads_directly:
+            return False
+        if any(map(file_systems.is_s3, self.uris)):  # Sail takes credentials only at its start.
             return False
         if self.format.ignores("Corrupt") or self.format.ignores("Missing"):
             return False

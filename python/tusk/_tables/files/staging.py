@@ -12,7 +12,8 @@ from collections.abc import Iterator
 
 from tusk._tables.files import file_systems as fs
 
-_NAME = re.compile(r"\.tusk-staging-[0-9a-f]{32}-(\d{1,9})-(.*)")
+PREFIX = ".tusk-staging-"
+_NAME = re.compile(re.escape(PREFIX) + r"[0-9a-f]{32}-(\d{1,9})-(.*)")
 _ABANDONED_AFTER_SECONDS = 24 * 3600
 _ATTEMPTS = 5
 
@@ -22,7 +23,7 @@ def below(folder: str, name: str) -> str:
 
 
 def new_name() -> str:
-    return f".tusk-staging-{uuid.uuid4().hex}-{os.getpid()}-{socket.gethostname()}"
+    return f"{PREFIX}{uuid.uuid4().hex}-{os.getpid()}-{socket.gethostname()}"
 
 
 def is_staging(name: str) -> bool:
@@ -70,7 +71,7 @@ def discard(uri: str) -> None:
         delete_trash(trash)
 
 
-def _is_abandoned(entry: fs.Entry) -> bool:
+def is_abandoned(entry: fs.Entry) -> bool:
     if has_dead_maker(entry.name):
         return True
     limit_ms = (time.time() - _ABANDONED_AFTER_SECONDS) * 1000
@@ -81,5 +82,5 @@ def remove_abandoned(folder: str, of_anybody: bool = False) -> None:
     for entry in fs.children(folder):
         if is_staging(entry.name) and (of_anybody or entry.owner == fs.user(folder)):
             with contextlib.suppress(OSError):
-                if _is_abandoned(entry):
+                if is_abandoned(entry):
                     discard(entry.uri)

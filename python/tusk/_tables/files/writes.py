@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+import contextlib
+from collections.abc import Iterator, Mapping, Sequence
 
 from pyspark.sql import types as T
 
@@ -11,9 +12,10 @@ from tusk._tables.analysis.columns import columns_of
 from tusk._tables.analysis.frames import Field, Frame
 from tusk._tables.analysis.resolver import Resolver
 from tusk._tables.errors import analysis_error, quoted
-from tusk._tables.files import file_systems, stream_logs
+from tusk._tables.files import file_systems, s3_commits, stream_logs
 from tusk._tables.files.commits import Change, Write
 from tusk._tables.files.host import Host
+from tusk._tables.files.s3_commits import S3Write
 from tusk._tables.files.scans import check_names
 from tusk._tables.files.writing import PartitionWriter, as_write_failure, write_empty
 from tusk._tables.formats import format_of
@@ -25,6 +27,31 @@ from tusk._tables.python_functions import arrow_function
 from tusk._tables.syntax.tree import Name
 
 _RESULT = T.StructType().add("name", D.STRING).add("partition", D.INT).add("rows", D.LONG)
+
+
+def exists(target: str) -> bool:
+    return s3_commits.exists(target) if file_systems.is_s3(target) else file_systems.status(target) is not None
+
+
+def begin(target: str, change: Change) -> Write | S3Write:
+    return S3Write(target, change) if file_systems.is_s3(target) else Write(target, change)
+
+
+def commit_without_files(target: str, change: Change) -> None:
+    with begin(target, change) as pending:
+        pending.commit([])
+
+
+@contextlib.contextmanager
+def staged(session: Host, target: str, change: Change) -> Iterator[Write | S3Write]:
+    """Gives a write whose staging folder exists."""
+    with as_write_failure(target), contextlib.ExitStack() as guards:
+        pending = begin(target, change)
+        for uri in pending.leftovers:
+            guards.enter_context(session.executor.removed_if_killed(uri))
+        with pending:
+            pending.stage()
+            yield pending
 
 
 def write_files(
@@ -132,10 +159,6 @@ def write(
     if not (change.must_be_new or change.deletion.everything) and stream_logs.has_log(uri):
         text = f"{file_systems.shown(uri)} is the output of a stream, so no reader would see these rows."
         raise analysis_error("", f"{text} Write them to another folder.")
-    removed_if_killed = session.executor.removed_if_killed
-    with as_write_failure(uri):
-        pending = Write(uri, change)
-        with removed_if_killed(pending.staging), removed_if_killed(pending.envelope), pending:
-            pending.stage()
-            files = output.stage(pending.staging, uri)
-            return pending.commit(files, marks_success=not session.settings.is_hive)
+    with staged(session, uri, change) as pending:
+        files = output.stage(pending.staging, uri)
+        return pending.commit(files, marks_success=not session.settings.is_hive)

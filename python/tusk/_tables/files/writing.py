@@ -17,7 +17,7 @@ import pyarrow as pa
 from pyspark.sql.types import StructType
 
 from tusk._tables.errors import error
-from tusk._tables.files import commits, partition_names
+from tusk._tables.files import commits, partition_names, s3_access
 from tusk._tables.files import file_systems as fs
 from tusk._tables.files.row_sorter import RowSorter
 from tusk._tables.formats import columns
@@ -58,7 +58,7 @@ class _Outputs:
         finally:
             if self._open:
                 with contextlib.suppress(Exception):  # The first failure is the one to report.
-                    self._open.stream.close()
+                    getattr(self._open.stream, "abort", self._open.stream.close)()
                 with contextlib.suppress(Exception):
                     self._open.writer.close()
 
@@ -89,7 +89,7 @@ class _Outputs:
         name = f"{folder}{part}{self._attempt}-c{self._counts[key]:03}{self._format.extension()}"
         self._counts[key] += 1
         # A task that is late must not bring back the folder of a write that has ended.
-        if folder and fs.status(self._staging):
+        if folder and not fs.is_s3(self._staging) and fs.status(self._staging):
             fs.make_folders(f"{self._staging}/{folder[:-1]}")
         stream = fs.create(f"{self._staging}/{name}")
         self.results.append({"name": name, "partition": number, "rows": 0})
@@ -190,6 +190,9 @@ class PartitionWriter:
     max_records: int = 0
     target: str = ""  # Messages name it in the place of `staging`.
     in_sequence: bool = False  # Partitions are expected one after the other, so each is written when the next begins.
+
+    def __post_init__(self) -> None:
+        self._access = s3_access.Access([self.staging])
 
     def __call__(self, batches: Iterable[pa.RecordBatch]) -> Iterator[pa.RecordBatch]:
         outputs = _Outputs(self.staging, self.format, self.schema, self.max_records)

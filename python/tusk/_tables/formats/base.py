@@ -27,6 +27,7 @@ class Split(NamedTuple):
     file_size: int
     modified_ms: int
     version: int = 0  # Unless it is 0, the split is read only from this `file_systems.version` of the file.
+    content: Callable[[], bytes] | None = None  # Returns the whole file, if that is being fetched ahead.
 
 
 # Calls a picklable function for each run of consecutive splits, in this process or on the workers, and returns the

@@ -14,6 +14,7 @@ from pyspark.sql import types as T
 
 from tusk._tables import task_limits
 from tusk._tables.errors import analysis_error, refusal
+from tusk._tables.files import file_systems
 from tusk._tables.formats import columns, parquet_footers, streams, typed_files, udts
 from tusk._tables.formats.base import FileWriter, Format, RunOnSplits, Split
 from tusk._tables.formats.options import Options
@@ -21,6 +22,8 @@ from tusk._tables.formats.options import Options
 SCHEMA_KEY = b"org.apache.spark.sql.parquet.row.metadata"
 CHECKSUMS = "parquet.page.write-checksum.enabled"
 _TYPES = columns.SCALARS | columns.NESTED | udts.TYPE_NAMES | {"void", T.DayTimeIntervalType.typeName()}
+_BUFFER_BYTES = 1 << 20  # For each column.
+_S3_BUFFER_BYTES = 4 << 20
 _EXTENSIONS = {"none": "", "snappy": ".snappy", "gzip": ".gz", "zstd": ".zstd", "lz4_raw": ".lz4raw"}
 
 
@@ -39,8 +42,9 @@ class ParquetFormat(Format):
     @contextlib.contextmanager
     def _opened(self, split: Split) -> Iterator[pq.ParquetFile]:
         with streams.opened(split) as file:
+            size = _S3_BUFFER_BYTES if file_systems.is_s3(split.uri) else _BUFFER_BYTES
             try:
-                parquet = pq.ParquetFile(file, coerce_int96_timestamp_unit="us", buffer_size=1 << 20, pre_buffer=False)
+                parquet = pq.ParquetFile(file, coerce_int96_timestamp_unit="us", buffer_size=size, pre_buffer=False)
             except (pa.ArrowException, OSError) as failure:
                 raise typed_files.not_of_format(split.uri, "Parquet", failure) from None
             yield parquet

@@ -42,8 +42,11 @@ def opened(split: Split, *failures: type[Exception]) -> Iterator[BinaryIO]:
     """Failures of the file and of decoders, also those of the given classes, become errors that name the file."""
     uri = split.uri
     try:
-        with file_systems.open_file(uri, split.version) as file:
-            yield file
+        if split.content:
+            yield io.BytesIO(split.content())
+        else:
+            with file_systems.open_listed(uri, split.file_size, split.version) as file:
+                yield file
     except FileNotFoundError:
         raise unreadable(uri, "File does not exist.", "FAILED_READ_FILE.FILE_NOT_EXIST") from None
     except (OSError, EOFError, UnicodeError, zlib.error, pa.ArrowException, *failures) as failure:

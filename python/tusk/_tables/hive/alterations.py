@@ -259,6 +259,8 @@ class Alterations(HiveDefinitions):
         self.end()
         if table.location or not table.partition_by:
             raise unsupported("Renaming a partition of an external table", "Rename its folder with dfs -mv")
+        if file_systems.is_s3(source):
+            raise unsupported("Renaming a partition in S3", "Insert its rows into the new partition, and drop it")
         linked_partitions.check_untouched(table, {})
         commits.settle(self.catalog.home(table))
         partitions.check_exists(self.catalog, table, partitions.typed(self.catalog, table, values))

@@ -13,12 +13,13 @@ TEMPORARY = "tusk.temporary"  # The option that marks a temporary table.
 
 
 class _StoreWithTemporaries(Store):
-    def __init__(self, warehouse: str, temporaries: Store) -> None:
-        super().__init__(warehouse)
+    def __init__(self, warehouse: str, catalog_folder: str, temporaries: Store) -> None:
+        super().__init__(warehouse, catalog_folder)
+        self._permanent = Store(warehouse, catalog_folder)
         self._temporaries = temporaries
 
     def _holder(self, table: Table) -> Store:
-        return self._temporaries if TEMPORARY in table.options else Store(self.warehouse)
+        return self._temporaries if TEMPORARY in table.options else self._permanent
 
     def table(self, database: str, name: str) -> Table | None:
         return self._temporaries.table(database, name) or super().table(database, name)
@@ -29,7 +30,7 @@ class _StoreWithTemporaries(Store):
 
     def tables(self, database: str) -> list[Table]:
         """Includes those that a temporary table hides."""
-        return Store(self.warehouse).tables(database) + self._temporaries.tables(database)
+        return self._permanent.tables(database) + self._temporaries.tables(database)
 
     def remove_database(self, name: str) -> None:
         super().remove_database(name)
@@ -59,7 +60,9 @@ class HiveCatalog(Catalog):
 
     @property
     def store(self) -> Store:
-        return _StoreWithTemporaries(self.session.warehouse, self._temporaries) if self._temporaries else super().store
+        if not self._temporaries:
+            return super().store
+        return _StoreWithTemporaries(self.session.warehouse, self.session.catalog_folder, self._temporaries)
 
     def make_temporary(self, table: Table) -> None:
         self._temporaries = self._temporaries or Store(self.session.scratch.new_folder(self))

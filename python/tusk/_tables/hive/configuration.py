@@ -8,6 +8,7 @@ import re
 import tempfile
 from typing import Any
 
+from tusk._driver.settings import S3_PREFIX
 from tusk._tables.errors import analysis_error
 from tusk._tables.hive.messages import unsupported, warn
 
@@ -72,7 +73,7 @@ class Configuration:
         if _DEFAULTS.get(key) in ("true", "false") and value.lower() not in ("true", "false"):
             raise analysis_error("", f"{key} must be true or false, not {value!r}.")
         is_known = key in self._defaults or _HARMLESS.fullmatch(f"{key}={value}".lower())
-        if key.startswith("spark.sql."):
+        if key.startswith(("spark.sql.", S3_PREFIX)):
             self._spark_conf.set(key, value)
         elif key.startswith((*_OF_HADOOP, "spark.")) and not is_known:
             warn(f"{key} has no effect in tusk hive")

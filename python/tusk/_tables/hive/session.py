@@ -87,6 +87,8 @@ class HiveSession(Session):
         elif self.is_small(frame.node):
             frame = P.coalesce(self.resolver, frame, 1)
         files = super().write(frame, format, uri, options, change, partition_by)
+        if file_systems.is_s3(uri):  # It cannot rename.
+            return files
         with contextlib.suppress(OSError):  # The rows are committed, and count under either name.
             for name in files:
                 _give_hive_name(f"{uri}/{name}")

@@ -1,0 +1,334 @@
+"""Tables in S3: formats, listings, the catalog, settings, commits and bad input."""
+
+import contextlib
+import io
+import itertools
+import os
+import tempfile
+import unittest
+from pathlib import Path
+from unittest import mock
+
+from pyspark.errors import AnalysisException
+from pyspark.ml import Pipeline, PipelineModel
+from pyspark.ml.feature import StringIndexer
+from pyspark.sql import SparkSession
+from pyspark.sql import functions as F
+from servers.s3 import ACCESS_KEY, S3, SECRET_KEY, Proxy
+from tusk._tables.files import file_systems as fs
+from tusk._tables.files import listing, overlap, s3_client, s3_settings, s3_tree, writes
+from tusk._tables.files.commits import Change
+from tusk._tables.files.deletions import Deletion
+from tusk.errors import SparkException
+
+spark = SparkSession.builder.config("spark.sql.warehouse.dir", "s3a://lake/warehouse").getOrCreate()
+hadoop = spark.sparkContext._jsc.hadoopConfiguration()
+server = S3()
+SLOW_DOWN = 503, {}, b"<Error><Code>SlowDown</Code><Message>Please reduce your request rate.</Message></Error>"
+
+
+def setUpModule():
+    unittest.addModuleCleanup(server.__enter__().__exit__)
+    for key, value in server.keys().items():
+        hadoop.set(key, value)
+    for bucket in ("lake", "other"):
+        server.client().create_dir(bucket)
+
+
+@contextlib.contextmanager
+def configured(**keys):
+    keys = {"fs.s3a." + key.replace("_", "."): value for key, value in keys.items()}
+    for key, value in keys.items():
+        spark.conf.set(key, value)
+    try:
+        yield
+    finally:
+        for key in keys:
+            spark.conf.unset(key)
+
+
+@contextlib.contextmanager
+def proxied(*intercept):
+    with Proxy(server, *intercept) as proxy, configured(endpoint=proxy.url):
+        yield proxy.requests
+
+
+def rows(table):
+    return sorted(map(tuple, table.collect()))
+
+
+def numbers(*bounds):
+    return spark.range(*bounds).selectExpr("id", "int(id % 2) AS k").coalesce(1)
+
+
+class InFolder(unittest.TestCase):
+    def setUp(self):
+        self.root = f"s3a://lake/{self._testMethodName}"
+
+    def put(self, names):
+        overlap.for_each(lambda name: fs.write_bytes(f"{self.root}/{name}", name.encode()), names)
+
+    def fails(self, pattern, action, *arguments):
+        with self.assertRaisesRegex(SparkException, pattern) as caught:
+            action(*arguments)
+        self.assertNotRegex(str(caught.exception), f"\n|INTERNAL|{ACCESS_KEY}")
+
+
+class Tables(InFolder):
+    def test_each_format_and_scheme_returns_its_rows(self):
+        for format, scheme in zip(["csv", "json", "parquet", "orc", "avro"], itertools.cycle(["s3a", "s3", "s3n"])):
+            path = f"{scheme}://lake//formats/{format}/"
+            numbers(3).write.save(path, format, partitionBy="k")
+            self.assertEqual(rows(spark.read.load(path, format, inferSchema=True)), [(0, 0), (1, 1), (2, 0)])
+            self.assertEqual([each.name for each in fs.children(f"s3a://lake/formats/{format}")], ["_SUCCESS", "k=0", "k=1"])
+
+    def test_save_modes_work_also_at_a_buckets_root(self):
+        path = "s3a://other"
+        numbers(2).write.json(path, "overwrite")
+        self.assertRaisesRegex(AnalysisException, "PATH_ALREADY_EXISTS", numbers(9).write.json, path)
+        numbers(9).write.json(path, "ignore")
+        numbers(2, 3).write.json(path, "append")
+        spark.read.json(path).where("id > 0").write.json(path, "overwrite")
+        self.assertEqual(rows(spark.read.json(path)), [(1, 1), (2, 0)])
+
+    def test_many_small_objects_take_one_listing_and_one_request_each(self):
+        names = sorted(f"{at % 7}/{at % 11}/{at}.log" for at in range(1010))
+        self.put(names)
+        with proxied() as requests:
+            self.assertEqual(len(spark.read.text(self.root, recursiveFileLookup=True).inputFiles()), len(names))
+            table = spark.read.text(f"{self.root}/*/*/*0.log")
+            self.assertLess(len(requests), 30)
+            requests.clear()
+            self.assertEqual(rows(table), [(name,) for name in names if name.endswith("0.log")])
+            self.assertLess(len(requests), 110)
+
+    def test_odd_names_are_read_and_folder_markers_are_not(self):
+        names = ["a b+c", "é%20?#&", "t=10:30", "<x>'\""]
+        self.put([f"k=1/{name}" for name in names])
+        fs.write_bytes(f"{self.root}/k=1_$folder$", b"")
+        fs.make_folders(f"{self.root}/k=2")
+        self.assertEqual(rows(spark.read.text(self.root)), sorted((f"k=1/{name}", 1) for name in names))
+
+    def test_parquet_is_read_by_ranges(self):
+        wide = spark.range(12_000).select("id", F.repeat(F.md5(F.col("id").cast("string")), 32))
+        wide.coalesce(1).write.parquet(self.root, compression="none")
+        table = spark.read.parquet(self.root)
+        ranges = []
+        with proxied(lambda request: ranges.append(request.headers["Range"])):
+            self.assertEqual(rows(table.agg(F.sum("id"))), [(sum(range(12_000)),)])
+        bounds = [text.removeprefix("bytes=").split("-") for text in ranges if text]
+        self.assertLess(sum(int(end) - int(start) for start, end in bounds), 6 << 20)
+
+    def test_a_managed_table_is_overwritten_renamed_and_dropped(self):
+        numbers(4).write.partitionBy("k").option("partitionOverwriteMode", "dynamic").saveAsTable("t")
+        spark.sql("INSERT OVERWRITE t VALUES (7, 1), (8, 2)")
+        spark.sql("ALTER TABLE t DROP PARTITION (k = 2)")
+        spark.sql("ALTER TABLE t RENAME TO u")
+        self.assertEqual(rows(spark.table("u")), [(0, 0), (2, 0), (7, 1)])
+        self.assertEqual(rows(spark.sql("SHOW PARTITIONS u")), [("k=0",), ("k=1",)])
+        spark.sql("DROP TABLE u")
+        self.assertEqual(fs.children("s3a://lake/warehouse"), [])
+
+    def test_a_model_is_saved_replaced_and_loaded(self):
+        for count in (1, 3):
+            model = Pipeline(stages=[StringIndexer(inputCol="id", outputCol="index")]).fit(numbers(count))
+            model.write().overwrite().save(self.root)
+        self.assertEqual(PipelineModel.load(self.root).stages[0].labels, ["0", "1", "2"])
+
+    def test_keys_in_options_count_and_are_neither_stored_nor_shown(self):
+        self.addCleanup(hadoop.bucket_options.clear)
+        with configured(secret_key="wrong"), contextlib.redirect_stdout(io.StringIO()) as shown:
+            numbers(1).write.options(**server.keys()).saveAsTable("keyed", path=self.root)
+            hadoop.bucket_options.clear()
+            table = spark.read.options(**server.keys()).parquet(self.root)
+            self.assertEqual(rows(table), [(0, 0)])
+            table.explain(True)
+        stored = fs.read_bytes(f"{spark._tables.tables.catalog_folder}/_catalog/default/keyed.json")
+        self.assertNotIn(SECRET_KEY, shown.getvalue() + stored.decode())
+
+
+class BadInput(InFolder):
+    def everything_fails(self, pattern, table):
+        self.fails(pattern, table.collect)
+        self.fails(pattern, spark.read.text, self.root)
+        self.fails(pattern, numbers(1).write.json, self.root, "overwrite")
+
+    def table(self):
+        self.put(["a"])
+        return spark.read.option("ignoreCorruptFiles", True).text(self.root)
+
+    def test_a_wrong_key_fails_until_it_is_corrected(self):
+        table = self.table()
+        with configured(bucket_lake_secret_key="wrong"):
+            self.everything_fails("denies access.*Check the credentials", table)
+        self.assertEqual(rows(table), [("a",)])
+
+    def test_a_stalled_server_is_named(self):
+        table = self.table()
+        with configured(connection_timeout="1s", attempts_maximum=0), server.stalled():
+            self.everything_fails(f"{server.address} does not answer", table)
+
+    def test_a_missing_bucket_differs_from_a_missing_path(self):
+        self.fails("bucket nowhere does not exist", spark.read.text, "s3a://nowhere/a")
+        self.fails("bucket nowhere does not exist", numbers(1).write.json, "s3a://nowhere/a")
+        self.assertRaisesRegex(AnalysisException, "PATH_NOT_FOUND", spark.read.text, self.root)
+
+    def test_503_is_retried_a_limited_number_of_times(self):
+        answers = {method: [SLOW_DOWN] for method in ("GET", "PUT", "DELETE", "POST")}
+        with proxied(lambda request: answers.get(request.command) and answers[request.command].pop()):
+            numbers(1).write.json(self.root)
+        table = spark.read.json(self.root)
+        self.assertEqual(rows(table), [(0, 0)])
+        with proxied(lambda request: (503, {}, b"")), configured(attempts_maximum=0):
+            self.everything_fails("is overloaded", table)
+
+    def test_a_bucket_in_another_region_is_found(self):
+        moved = 301, {"x-amz-bucket-region": "eu-west-1"}, b""
+        with proxied(lambda request: "/eu-west-1/" not in request.headers["Authorization"] and moved):
+            self.assertEqual(rows(self.table()), [("a",)])
+
+    def test_an_object_that_is_replaced_during_a_read_is_refused(self):
+        table = self.table()
+        fs.write_bytes(f"{self.root}/a", b"a" * (2 << 20))
+        self.fails("was replaced", table.collect)
+        with fs.open_file(f"{self.root}/a") as file:
+            file.read(1)
+            fs.write_bytes(f"{self.root}/a", b"b" * (2 << 20))
+            self.assertRaisesRegex(OSError, "was replaced", file.read)
+
+    def test_a_failed_upload_or_query_leaves_nothing(self):
+        for size in (1, 11 << 20):
+            fs.create(self.root).write(bytes(size))
+        with self.assertRaisesRegex(Exception, "DIVIDE_BY_ZERO"):
+            numbers(3).selectExpr("1 / id AS a").write.json(self.root)
+        self.assertIsNone(fs.status(self.root))
+
+    def test_encryption_and_keys_in_a_path_are_refused(self):
+        with configured(encryption_algorithm="SSE-KMS"), self.assertRaisesRegex(Exception, "algorithm=SSE-KMS"):
+            numbers(1).write.json(self.root)
+        with self.assertRaisesRegex(ValueError, "fs.s3a.access.key") as caught:
+            spark.read.text(f"s3n://{ACCESS_KEY}:{SECRET_KEY}@lake/a")
+        self.assertNotIn(ACCESS_KEY, str(caught.exception))
+
+
+class Stopped(BaseException):
+    pass
+
+
+def commit(target, names, overwrites=False):
+    """Nothing is cleaned up after a failure, as after a kill."""
+    write = writes.begin(target, Change(Deletion(everything=overwrites)))
+    write.stage()
+    for name in names:
+        fs.write_bytes(f"{write.staging}/{name}", name.encode())
+    write.commit(names)
+
+
+def contents(folder):
+    files = listing.list_files([folder], {}, must_exist=False).files
+    return [fs.read_bytes(file.entry.uri).decode() for file in files]
+
+
+def stopping_at(step):
+    steps = itertools.count()
+
+    def guarded(function):
+        def call(*arguments):
+            if next(steps) >= step:
+                raise Stopped
+            function(*arguments)
+
+        return call
+
+    names = ("write_bytes", "copy", "delete", "delete_object")
+    return mock.patch.multiple(fs, **{name: guarded(getattr(fs, name)) for name in names})
+
+
+class Commits(InFolder):
+    OLD = ["k=1/part-a", "k=2/part-a"]
+    NEW = ["k=2/part-b", "k=3/part-b"]
+
+    @mock.patch("tusk._tables.files.staging.has_dead_maker", lambda name: True)
+    def test_after_each_step_readers_see_old_or_new_rows_and_the_next_write_cleans_up(self):
+        for step in itertools.count():
+            target = f"{self.root}/{step}"
+            commit(target, self.OLD)
+            with contextlib.suppress(Stopped), stopping_at(step):
+                commit(target, self.NEW, overwrites=True)
+                break
+            with stopping_at(0):
+                seen = contents(target)
+                self.assertEqual([name for k in "123" for name in contents(f"{target}/k={k}")], seen)
+            self.assertIn(seen, [self.OLD, self.NEW])
+            commit(target, [])
+            stored = [each.uri.removeprefix(f"{target}/") for each in fs.descendants(target) if not each.is_folder]
+            self.assertEqual(stored, ["_SUCCESS", *seen])
+        self.assertGreater(step, 10)
+
+    def test_an_interrupted_first_write_does_not_make_the_path_exist(self):
+        with contextlib.suppress(Stopped), stopping_at(2):
+            commit(self.root, self.OLD)
+        numbers(1).write.json(self.root, "ignore")
+        self.assertEqual(rows(spark.read.json(self.root)), [(0, 0)])
+
+    def test_a_listing_that_a_commit_has_torn_is_repeated(self):
+        commit(self.root, self.OLD)
+        first_page = fs.descendants(self.root)[:3]
+        commit(self.root, self.NEW, overwrites=True)
+        now = fs.descendants(self.root)
+        with mock.patch.object(fs, "descendants", side_effect=[first_page + now[1:], now, now, now]):
+            self.assertEqual(contents(self.root), self.NEW)
+
+    def test_concurrent_appends_all_count(self):
+        names = [f"part-{at}" for at in range(6)]
+        overlap.for_each(lambda name: commit(self.root, [name]), names)
+        self.assertEqual(contents(self.root), names)
+
+    @mock.patch.object(s3_tree, "SILENT_SECONDS", 0)
+    def test_a_failure_after_the_manifest_says_that_the_write_counts(self):
+        with proxied(lambda request: request.headers["x-amz-copy-source"] and (403, {}, b"")):
+            self.fails("has taken effect.*REPAIR TABLE", numbers(1).write.json, self.root)
+        self.assertEqual(rows(spark.read.json(self.root)), [(0, 0)])
+        spark.sql(f"REPAIR TABLE `{self.root}`")
+        self.assertEqual([each.name[:5] for each in fs.children(self.root)], ["_SUCC", "part-"])
+
+
+@mock.patch.dict(os.environ, AWS_ACCESS_KEY_ID="of-variable", AWS_SECRET_ACCESS_KEY="secret")
+class Settings(unittest.TestCase):
+    """These only look at what Arrow would be given. Nothing connects."""
+
+    def check(self, keys, **expected):
+        found = s3_client.arguments(s3_settings.of_bucket("b", keys.get))
+        self.assertEqual({name: found[name] for name in expected}, expected)
+
+    def test_credentials_come_from_the_named_source(self):
+        provider = "fs.s3a.aws.credentials.provider"
+        old = {"fs.s3n.awsAccessKeyId": "old", "fs.s3n.awsSecretAccessKey": "secret"}
+        self.check({}, access_key="of-variable")
+        self.check(old, access_key="old")
+        self.check({**old, provider: "com.amazonaws.auth.DefaultAWSCredentialsProviderChain"}, access_key="of-variable")
+        self.check({provider: "org.apache.hadoop.fs.s3a.AnonymousAWSCredentialsProvider"}, anonymous=True)
+        with tempfile.NamedTemporaryFile() as file:
+            Path(file.name).write_text("[work]\naws_access_key_id = of-profile\naws_secret_access_key = a%b\n")
+            os.environ.update(AWS_SHARED_CREDENTIALS_FILE=file.name, AWS_PROFILE="work")
+            self.check({provider: "software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider"}, secret_key="a%b")
+        self.assertRaisesRegex(Exception, "provider my.Own", self.check, {provider: "my.Own"})
+        del os.environ["AWS_ACCESS_KEY_ID"]
+        self.assertRaisesRegex(PermissionError, "no credentials", self.check, {})
+
+    def test_the_endpoint_gives_scheme_and_region(self):
+        self.check({}, endpoint_override=None, scheme="https", region="us-east-1")
+        self.check({"fs.s3a.endpoint": "s3.eu-west-2.amazonaws.com"}, endpoint_override=None, region="eu-west-2")
+        plain = {"fs.s3a.endpoint": "minio:9000", "fs.s3a.connection.ssl.enabled": "false"}
+        self.check(plain, endpoint_override="minio:9000", scheme="http", force_virtual_addressing=False)
+        self.check({"fs.s3a.endpoint": "store.example"}, scheme="https", force_virtual_addressing=True)
+        self.assertRaisesRegex(OSError, "timeout is 'long'", self.check, {"fs.s3a.connection.timeout": "long"})
+
+    def test_instance_metadata_is_forbidden_while_a_client_is_made(self):
+        with mock.patch("os.environ", {}), mock.patch("pyarrow.fs.S3FileSystem", lambda **given: dict(os.environ)):
+            during = s3_client.new_client(s3_settings.of_bucket("b", server.keys().get))
+            self.assertEqual((during, os.environ), ({"AWS_EC2_METADATA_DISABLED": "true"}, {}))
+
+
+if __name__ == "__main__":
+    unittest.main()
