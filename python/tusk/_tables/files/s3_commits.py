@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+from collections.abc import Callable
 from functools import partial
 
 from tusk._tables.errors import analysis_error, error
@@ -13,6 +14,7 @@ from tusk._tables.files.deletions import Doomed
 from tusk._tables.files.s3_manifests import Manifest
 from tusk._tables.files.staging import below
 
+Naming = Callable[[list[str]], dict[str, str]]  # Gives each staged file its final name.
 _STARTED = "_started"
 
 
@@ -29,7 +31,8 @@ def exists(target: str) -> bool:
 class S3Write:
     """It is used like `commits.Write`."""
 
-    def __init__(self, target: str, change: Change) -> None:
+    def __init__(self, target: str, change: Change, final_names: Naming = commits.numbered) -> None:
+        self._final_names = final_names
         self._target = target
         self._change = change
         self._existed = exists(target)
@@ -84,7 +87,7 @@ class S3Write:
         files = [name for name in files if name != _STARTED and name not in folders]
         commits.check_staged([*files, _STARTED], found, self.staging)
         fs.delete_object(f"{self.staging}/{_STARTED}")
-        return {final: name for name, final in commits.numbered(files).items()}
+        return {final: name for name, final in self._final_names(files).items()}
 
     def _doomed(self, new_paths: list[str]) -> Doomed:
         deletion = self._change.deletion
