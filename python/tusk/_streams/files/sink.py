@@ -15,7 +15,7 @@ from tusk._streams.interfaces import Destination, QueryContext, Sink
 from tusk._tables.analysis.frames import Frame
 from tusk._tables.catalog.store import Table
 from tusk._tables.errors import analysis_error, error
-from tusk._tables.files import commits, listing, partition_names
+from tusk._tables.files import commits, listing, partition_names, s3_access
 from tusk._tables.files import file_systems as fs
 from tusk._tables.files.staging import below, delete_trash
 from tusk._tables.files.writes import FileOutput
@@ -42,6 +42,7 @@ class FileSink(Sink):
             self._file_output(no_rows)
         else:
             self._uri = session.uri(required_path(destination.options))
+            self._options = s3_access.take_options([self._uri], destination.options)
         with as_write_failure(self._uri):
             fs.make_folders(self._uri)
             commits.settle(self._uri)
@@ -52,7 +53,8 @@ class FileSink(Sink):
         """Returns its folder."""
         self._table = table = target_table.open_table(self._session.catalog, destination)
         self._format = table.format
-        self._options = target_table.write_options(table, destination.options)
+        given = s3_access.take_options([self._session.catalog.home(table)], destination.options)
+        self._options = target_table.write_options(table, given)
         self._partition_by = table.partition_by
         return self._session.catalog.writable_folder(table)
 

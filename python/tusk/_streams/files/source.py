@@ -30,7 +30,7 @@ class _FilesSoFar(Files):
 
     def _listed(self, must_exist: bool) -> listing.Listing:
         must_exist = not listing.GLOB.search(self.uris[0])
-        tree, roots = listing.find_roots(self.uris, self._options, must_exist, needs_all_logged=False)
+        tree, roots = listing.find_roots(self.uris, self._options, must_exist, for_stream=True)
         return listing.with_partitions(roots, self._options, self._given, self._infers_partition_types).stored(tree)
 
 

@@ -35,7 +35,7 @@ def _create(catalog: Catalog, parts: tuple[str, ...], destination: Destination) 
     table.options = {
         name: value
         for name, value in destination.options.items()
-        if name not in _OPTIONS_OF_QUERY and not name.startswith("fs.")
+        if name not in _OPTIONS_OF_QUERY
     }
     if path := destination.options.get("path"):
         catalog.place(table, path)

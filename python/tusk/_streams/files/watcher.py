@@ -32,7 +32,7 @@ class Watcher:
 
     def list_files(self) -> list[InputFile]:
         self._listed_at = time.monotonic()
-        self._tree, roots = listing.find_roots([self._uri], self._options, must_exist=False, needs_all_logged=False)
+        self._tree, roots = listing.find_roots([self._uri], self._options, must_exist=False, for_stream=True)
         self._roots = {root.uri: root for root, _ in roots}
         found = listing.with_partitions(roots, self._options, given=None, infers_types=False)
         files = [InputFile.of(file.entry) for file in found.files]
@@ -40,7 +40,7 @@ class Watcher:
             self._watched = [below(self._uri, stream_logs.LOG)]
         else:
             self._watched = [
-                *getattr(self._tree, "visited", [self._uri]),
+                *sorted(self._tree.visited),
                 *(file.uri for file in files if not file.size),
             ]
         seconds = time.monotonic() - self._listed_at

@@ -126,9 +126,9 @@ def list_files(
 
 
 def find_roots(
-    uris: list[str], options: Mapping[str, str], must_exist: bool, needs_all_logged: bool = True
+    uris: list[str], options: Mapping[str, str], must_exist: bool, for_stream: bool = False
 ) -> tuple[CommittedTree, list[Root]]:
-    """Of a stream's output, it finds only the files in the stream's log."""
+    """Of a stream's output, it finds only the files in the stream's log. Only another stream may miss some."""
 
     def named(tree: CommittedTree, uri: str) -> list[Entry]:
         if DECLARED_COLUMNS not in options or is_pattern(uri):
@@ -142,15 +142,16 @@ def find_roots(
         return tree, [[(root, list(_leaves(tree, root))) for root in roots] for roots in by_uri]
 
     logged = stream_logs.logged_names(uris[0]) if len(uris) == 1 else None
-    tree, matches = consistently(walk, ", ".join(map(fs.shown, uris[:3])))
+    gets_files_all_the_time = for_stream or logged is not None
+    tree, matches = consistently(walk, ", ".join(map(fs.shown, uris[:3])), strict=not gets_files_all_the_time)
     if logged is None and len(uris) == 1 and stream_logs.has_log(uris[0]):  # A stream has begun meanwhile.
-        return find_roots(uris, options, must_exist, needs_all_logged)
+        return find_roots(uris, options, must_exist, for_stream)
     for uri, found in zip(uris, matches):
         if must_exist and not found:
             raise analysis_error("PATH_NOT_FOUND", f"Path does not exist: {fs.shown(uri)}.")
     roots = [pair for found in matches for pair in found]
     if logged is not None:
-        roots = [(root, _logged(root.uri, found, logged, needs_all_logged)) for root, found in roots]
+        roots = [(root, _logged(root.uri, found, logged, needs_all=not for_stream)) for root, found in roots]
     return tree, roots
 
 

@@ -156,9 +156,8 @@ def write(
 ) -> list[str]:
     """Returns the names of the new files, relative to `uri`."""
     output = FileOutput(session, resolver, frame, format, options, partition_by)
-    if not (change.must_be_new or change.deletion.everything) and stream_logs.has_log(uri):
-        text = f"{file_systems.shown(uri)} is the output of a stream, so no reader would see these rows."
-        raise analysis_error("", f"{text} Write them to another folder.")
+    if not (change.must_be_new or change.deletion.everything):
+        stream_logs.check_no_log(uri)
     with staged(session, uri, change) as pending:
         files = output.stage(pending.staging, uri)
         return pending.commit(files, marks_success=not session.settings.is_hive)
