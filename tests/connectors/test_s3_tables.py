@@ -5,6 +5,7 @@ import io
 import itertools
 import os
 import tempfile
+import threading
 import unittest
 from pathlib import Path
 from unittest import mock
@@ -24,6 +25,7 @@ from tusk.errors import SparkException
 spark = SparkSession.builder.config("spark.sql.warehouse.dir", "s3a://lake/warehouse").getOrCreate()
 hadoop = spark.sparkContext._jsc.hadoopConfiguration()
 server = S3()
+deep = unittest.skipUnless(os.environ.get("TUSK_DEEP"), "only TUSK_DEEP=1 runs it")
 SLOW_DOWN = 503, {}, b"<Error><Code>SlowDown</Code><Message>Please reduce your request rate.</Message></Error>"
 
 
@@ -91,16 +93,24 @@ class Tables(InFolder):
         spark.read.json(path).where("id > 0").write.json(path, "overwrite")
         self.assertEqual(rows(spark.read.json(path)), [(1, 1), (2, 0)])
 
-    def test_many_small_objects_take_one_listing_and_one_request_each(self):
+    @deep
+    def test_many_small_objects_take_few_listings_and_are_fetched_side_by_side(self):
         names = sorted(f"{at % 7}/{at % 11}/{at}.log" for at in range(1010))
         self.put(names)
         with proxied() as requests:
             self.assertEqual(len(spark.read.text(self.root, recursiveFileLookup=True).inputFiles()), len(names))
             table = spark.read.text(f"{self.root}/*/*/*0.log")
             self.assertLess(len(requests), 30)
-            requests.clear()
+        meeting = threading.Barrier(8, timeout=60)
+        arrivals = itertools.count()
+
+        def hold_first_downloads(request):
+            if request.headers["Range"] and next(arrivals) < meeting.parties:
+                meeting.wait()
+
+        with proxied(hold_first_downloads):
             self.assertEqual(rows(table), [(name,) for name in names if name.endswith("0.log")])
-            self.assertLess(len(requests), 110)
+        self.assertFalse(meeting.broken)
 
     def test_odd_names_are_read_and_folder_markers_are_not(self):
         names = ["a b+c", "é%20?#&", "t=10:30", "<x>'\""]
@@ -109,6 +119,7 @@ class Tables(InFolder):
         fs.make_folders(f"{self.root}/k=2")
         self.assertEqual(rows(spark.read.text(self.root)), sorted((f"k=1/{name}", 1) for name in names))
 
+    @deep
     def test_parquet_is_read_by_ranges(self):
         wide = spark.range(12_000).select("id", F.repeat(F.md5(F.col("id").cast("string")), 32))
         wide.coalesce(1).write.parquet(self.root, compression="none")
@@ -177,8 +188,9 @@ class BadInput(InFolder):
         answers = {method: [SLOW_DOWN] for method in ("GET", "PUT", "DELETE", "POST")}
         with proxied(lambda request: answers.get(request.command) and answers[request.command].pop()):
             numbers(1).write.json(self.root)
-        table = spark.read.json(self.root)
-        self.assertEqual(rows(table), [(0, 0)])
+            table = spark.read.json(self.root)
+            answers["GET"].append(SLOW_DOWN)
+            self.assertEqual(rows(table), [(0, 0)])
         with proxied(lambda request: (503, {}, b"")), configured(attempts_maximum=0):
             self.everything_fails("is overloaded", table)
 

@@ -52,9 +52,9 @@ class Table(NamedTuple):
         return ["id", *(name for name in "pq" if name not in self.keys), *self.added, *self.keys]
 
 
-def ids_in(file):
+def ids_in(content):
     """An id can be seen in the bytes of any file that is not compressed. Parquet repeats some in its statistics."""
-    return set(map(int, re.findall(rb"<row(\d+)>", file.read_bytes())))
+    return set(map(int, re.findall(rb"<row(\d+)>", content)))
 
 
 class History:
@@ -86,6 +86,15 @@ class History:
         folder = self.random.choice(["", "", *sorted(self.folders.keys() - taken)[:2]])
         return Table(self.folders[folder] if folder else self.some_keys(), folder)
 
+    def make_folder(self, name):
+        (self.root / name).mkdir(exist_ok=True)
+
+    def part_files(self):
+        return map(str, self.root.rglob("part-*"))
+
+    def content(self, file):
+        return Path(file).read_bytes()
+
     def is_occupied(self, table):
         return table.folder and any((self.root / table.folder).glob("*"))
 
@@ -111,10 +120,11 @@ class History:
 
     def stored_ids(self):
         found = {}
-        for file in self.root.rglob("part-*"):
+        for file in self.part_files():
             if file not in self.files:
-                self.files[file] = ids_in(file)
-            found.setdefault(str(file.parent.relative_to(self.root)), []).extend(self.files[file])
+                self.files[file] = ids_in(self.content(file))
+            folder = file.removeprefix(f"{self.root}/").rpartition("/")[0]
+            found.setdefault(folder, []).extend(self.files[file])
         return {folder: sorted(ids) for folder, ids in sorted(found.items()) if ids}
 
     def attempt(self, text, action):
@@ -158,8 +168,8 @@ class History:
         if table.keys:
             clauses += f" PARTITIONED BY ({', '.join(table.keys)})"
         if table.folder:
-            (self.root / table.folder).mkdir(exist_ok=True)
-            clauses += f" LOCATION '{self.root / table.folder}'"
+            self.make_folder(table.folder)
+            clauses += f" LOCATION '{self.root}/{table.folder}'"
         if self.chance(0.4) and not ("EXISTS" in head and self.is_occupied(table)):
             text = f"{head} {clauses} AS {self.query(['id', 'p', 'q'])}"
         else:
@@ -194,7 +204,7 @@ class History:
             mode = "overwrite"
         options = self.overwrite_option()
         if table.folder:
-            options["path"] = str(self.root / table.folder)
+            options["path"] = f"{self.root}/{table.folder}"
         columns = table.columns if is_new else table.columns[::-1]
         if self.write(columns, mode, table.keys, "saveAsTable", name, **options):
             self.tables[name] = table
@@ -203,7 +213,7 @@ class History:
     def save(self):
         folder, keys = self.random.choice(sorted(self.folders.items()))
         mode = self.random.choice(MODES)
-        self.write(["id", "p", "q"], mode, keys, "save", str(self.root / folder), **self.overwrite_option())
+        self.write(["id", "p", "q"], mode, keys, "save", f"{self.root}/{folder}", **self.overwrite_option())
         self.announce(folder)
 
     def set_mode(self):
@@ -283,7 +293,7 @@ def agrees(seed, sparks, tusks):
     return True
 
 
-def main(command, answers, *numbers):
+def main(command, answers, *numbers, log_of=log_of):
     numbers = list(map(int, numbers))
     spark = SparkSession.builder.getOrCreate()
     spark.conf.set("spark.sql.parquet.compression.codec", "none")

@@ -202,10 +202,6 @@ def open_listed(uri: str, size: int, expected_version: int = 0) -> BinaryIO:
 
 
 def read_listed(uri: str, size: int) -> bytes:
-    """Reads an object of S3 by a single request."""
-    bucket, path = _resolve(uri)
-    if size and len(data := bucket.first_bytes(path, size + 1)) == size:
-        return data
     with open_listed(uri, size) as file:
         return file.read()
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 import errno
-from contextlib import AbstractContextManager
+from contextlib import AbstractContextManager, suppress
 
 from pyarrow.fs import FileInfo, FileSelector, FileType
 
@@ -65,13 +65,6 @@ class Bucket:
     def open(self, path: str) -> Download:
         return Download(self._client, self._full(path), self._settings)
 
-    def first_bytes(self, path: str, most: int) -> bytes:
-        from pyarrow import dataset  # It is slow to load, but only its fragments open a file without a request.
-
-        fragment = dataset.IpcFileFormat().make_fragment(self._full(path), self._client, file_size=most)
-        with self._explained(path):
-            return fragment.open().read_at(most, 0)
-
     def create(self, path: str) -> Upload:
         self._check_writable()
         return Upload(self._client, self._full(path), self._settings)
@@ -112,5 +105,18 @@ class Bucket:
         elif not recursive and self.children(path):
             raise os_error(errno.ENOTEMPTY, f"{self._full(path)} is not empty")
         else:
-            with self._explained(path):
-                self._client.delete_dir(self._full(path))
+            self._delete_prefix(path)
+            self._delete_left_folders(path)
+
+    def _delete_prefix(self, path: str) -> None:
+        with self._explained(path):
+            self._client.delete_dir(self._full(path))
+
+    def _delete_left_folders(self, path: str) -> None:
+        # Arrow deletes outer markers first. SeaweedFS has real folders, and keeps those that are not empty yet.
+        left = [name for name, _, is_folder, *_ in self.children(path) if is_folder]
+        for name in left:
+            with suppress(FileNotFoundError):
+                self.delete(f"{path}/{name}", recursive=True)
+        if left:
+            self._delete_prefix(path)

@@ -7,6 +7,7 @@ import errno
 import hashlib
 import io
 import os
+import time
 from typing import Any
 
 import pyarrow as pa
@@ -17,6 +18,8 @@ from tusk._tables.files.s3_settings import S3Settings
 
 _LEAST_REQUEST_BYTES = 1 << 20
 _MOST_READ_AHEAD_BYTES = 12 << 20
+_OVERFLOW = "Failed to flush response stream"
+_LONGEST_PAUSE_SECONDS = 4
 _PART_BYTES = 10 << 20  # Arrow's size for the parts of an upload.
 _MOST_UNSENT_BYTES = 3 * _PART_BYTES
 
@@ -73,13 +76,25 @@ class Download(io.RawIOBase):
         buffer[: len(data)] = data
         return len(data)
 
+    def _range(self, start: int, size: int) -> bytes:
+        """Arrow receives an error's text in the range's buffer. If it does not fit, the SDK fails without retrying."""
+        with explained(self._path, self._settings):
+            for attempt in range(self._settings.attempts):
+                time.sleep(min(2**attempt - 1, _LONGEST_PAUSE_SECONDS))
+                try:
+                    return self._file.read_at(size, start)
+                except OSError as failure:
+                    if _OVERFLOW not in str(failure):
+                        raise
+                self._client.open_input_file(self._path)  # It reports an object that has gone, or is denied.
+            raise OSError("the server has answered each attempt with an error. Try later")
+
     def _fetch(self, size: int) -> None:
         if 0 <= self._position - self._buffer_start <= len(self._buffer):  # The reader goes straight on.
             size = max(size, min(2 * len(self._buffer), _MOST_READ_AHEAD_BYTES))
         start = min(self._position, max(self.size - _LEAST_REQUEST_BYTES, 0))  # Footers are read backwards.
         size = min(max(size, _LEAST_REQUEST_BYTES), self.size - start)
-        with explained(self._path, self._settings):
-            data = self._file.read_at(size, start)
+        data = self._range(start, size)
         if _version(self._open()) != self.version:  # Arrow cannot make a request depend on the ETag.
             raise os_error(errno.ESTALE, f"{self._path} was replaced while it was being read. Read it again")
         self._buffer = data
