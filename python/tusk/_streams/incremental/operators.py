@@ -104,6 +104,7 @@ class Stateless(Operator):
         node.uses = [context.bound(expr, below.partitions) for expr in node.uses]
         if isinstance(node, nodes.Compute):
             node.values = [(column, expr) for (column, _), expr in zip(node.values, node.uses)]
+            node.columns = node.columns | node.child.columns  # A stateful input has added some of its own.
         elif isinstance(node, (nodes.Filter, nodes.Join)) and node.uses:
             (node.condition,) = node.uses
         elif isinstance(node, nodes.Python):
