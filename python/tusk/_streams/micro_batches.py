@@ -86,9 +86,8 @@ class MicroBatches:
                 reader.rows(source.start, source.end) if source.start != source.end else None
                 for reader, source in zip(self._readers, report.sources)
             ]
-        with report.timing("queryPlanning"):
-            self.last_output = self._plan.run(batch, inputs)
         with report.timing("addBatch"):
+            self.last_output = self._plan.run(batch, inputs)
             report.output_rows = self._sink.add_batch(batch.id, self.last_output)
             self._count(inputs, report)
         if self.cancelled.is_set():

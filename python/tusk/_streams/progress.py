@@ -53,7 +53,7 @@ class TriggerReport:
         self.interval_ms = 0  # The time in which its rows arrived, or 0 if that is unknown.
         self.run_ms = 0
         self._sink = sink
-        self._durations_ms: dict[str, int] = {}
+        self._durations_ms = {"queryPlanning": 0}  # A stream is planned once, at its start.
 
     @property
     def has_data(self) -> bool:

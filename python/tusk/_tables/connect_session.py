@@ -204,5 +204,5 @@ class ConnectSession(SparkSession):
             for _, name in formatter._temp_views:
                 del self.tables.views_of_query[name.lower()]
         frame = found.over(found.node)
-        frame.text = text
+        frame.text = text if found.fields else ""  # A statement that gives no rows may hold a password.
         return self.data_frame(frame)

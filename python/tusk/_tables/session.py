@@ -183,6 +183,8 @@ class Session:
 
     def explain(self, frame: Frame, mode: str) -> str:
         """It shows the plan for a large input, without the steps that only keep the order of a small one."""
+        if frame.node.is_streaming:
+            return f"== Physical Plan ==\n{explain.logical_plan(frame.node, numbers(frame.columns))}\n\n"
         node = P.with_layout(frame, frame.node, frame.node.layout._replace(of_input=False)).node
         target = self.executor.target(node)._replace(small=False, explains=True)
         relation, translation = self.executor.translate(node, frame.columns, target)
