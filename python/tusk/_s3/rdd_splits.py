@@ -8,7 +8,7 @@ from functools import partial
 
 from tusk._driver import lineage
 from tusk._s3 import paths
-from tusk._s3.programs import SPLIT_PREFIX, Setting, is_on
+from tusk._s3.programs import SPLIT_PREFIX, Setting, is_on, refuse
 from tusk._tables.files import file_systems as fs
 from tusk._tables.files import globs
 from tusk._tables.files.committed_tree import CommittedTree, consistently
@@ -89,6 +89,9 @@ def _splits(patterns: list[str], setting: Setting, at_least: int) -> Iterator[tu
 
 def find(names: list[str], setting: Setting, at_least: int) -> list[tuple[str, lineage.Split]]:
     """Returns each split with its file's URI. Empty files count only if `at_least` is 0, as for whole files."""
+    encoding = setting("tusk.input.encoding") or "utf-8"
+    if encoding.lower() not in ("utf-8", "utf8", "bytes"):
+        refuse(f"Text files with tusk.input.encoding={encoding}", names)
     try:
         return list(_splits([paths.qualified(name, {}) for name in names], setting, at_least))
     except (OSError, globs.PatternError) as failure:
