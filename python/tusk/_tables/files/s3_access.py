@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterable, Mapping
-from functools import partial
+from collections.abc import Callable, Iterable, Mapping
+from functools import cache, partial
 
 from tusk._driver.settings import S3_PREFIX
 from tusk._tables.files import s3_settings
@@ -17,7 +17,7 @@ SCHEMES = ("s3a", "s3", "s3n")
 _PREFIXES = tuple(f"{scheme}://" for scheme in SCHEMES)
 
 _received: dict[str, S3Settings] = {}  # By bucket.
-_without_context: Lookup = {}.get
+_without_context: Callable[[str], S3Settings] = partial(s3_settings.of_bucket, lookup={}.get)
 
 
 def is_s3(uri: str) -> bool:
@@ -37,7 +37,7 @@ def normalized(scheme: str, bucket: str, path: str) -> str:
 def configure(lookup: Lookup) -> None:
     """Gives Hadoop's keys to a process that has no SparkContext."""
     global _without_context
-    _without_context = lookup
+    _without_context = cache(partial(s3_settings.of_bucket, lookup=lookup))
 
 
 def take_options(uris: Iterable[str], options: Mapping[str, str]) -> dict[str, str]:
@@ -64,7 +64,7 @@ def _of_program(context: SparkContext, bucket: str, key: str) -> str | None:
 def settings(bucket: str) -> S3Settings:
     if context := SparkContext._active_spark_context:
         return s3_settings.of_bucket(bucket, partial(_of_program, context, bucket))
-    return _received.get(bucket) or s3_settings.of_bucket(bucket, _without_context)
+    return _received.get(bucket) or _without_context(bucket)
 
 
 class Access:

@@ -91,7 +91,7 @@ class Download(io.RawIOBase):
 
     def _fetch(self, size: int) -> None:
         if 0 <= self._position - self._buffer_start <= len(self._buffer):  # The reader goes straight on.
-            size = max(size, min(2 * len(self._buffer), _MOST_READ_AHEAD_BYTES))
+            size *= max(min(2 * len(self._buffer), _MOST_READ_AHEAD_BYTES) // size, 1)
         start = min(self._position, max(self.size - _LEAST_REQUEST_BYTES, 0))  # Footers are read backwards.
         size = min(max(size, _LEAST_REQUEST_BYTES), self.size - start)
         data = self._range(start, size)
