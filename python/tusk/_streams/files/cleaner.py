@@ -13,7 +13,6 @@ from tusk._tables.files.committed_tree import CommittedTree, consistently
 from tusk._tables.formats.options import bad_option
 
 
-
 def check_archive(source: str, archive: str) -> None:
     source_system, source_path = fs.split_uri(source)
     archive_system, archive_path = fs.split_uri(archive)

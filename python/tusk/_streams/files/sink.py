@@ -111,13 +111,18 @@ class FileSink(Sink):
             if not all(columns) or file.uri in self._checkpoint_files:
                 continue  # It belongs to something else in this folder, such as the checkpoint.
             if self._table or (file.name.startswith("part-") and _kinds(file.name) == _kinds(extension)):
-                listing.check_layout(self._uri, columns, self._partition_by)
+                self._check_partitioning(columns)
                 kept.append(file)
             else:
                 hidden.append(fs.shown(file.uri))
         if hidden:
             print(f"warning: {hidden[0]} is in a stream's output, so reads of that folder skip it", file=sys.stderr)
         return kept
+
+    def _check_partitioning(self, found: list[str]) -> None:
+        if [name.lower() for name in found] != [name.lower() for name in self._partition_by]:
+            text = f"{fs.shown(self._uri)} has files that are partitioned by ({', '.join(found)})."
+            raise analysis_error("CONFLICTING_PARTITION_COLUMN_NAMES", f"{text} Use these columns, or another folder.")
 
     def close(self) -> None:
         with contextlib.suppress(OSError):

@@ -32,11 +32,7 @@ def _create(catalog: Catalog, parts: tuple[str, ...], destination: Destination) 
     table.schema = destination.schema
     table.format = catalog.format_of(destination.format)
     table.partition_by = list(destination.partition_by)
-    table.options = {
-        name: value
-        for name, value in destination.options.items()
-        if name not in _OPTIONS_OF_QUERY
-    }
+    table.options = {name: value for name, value in destination.options.items() if name not in _OPTIONS_OF_QUERY}
     if path := destination.options.get("path"):
         catalog.place(table, path)
     saving.create_table(catalog, table, mode="ignore")
