@@ -19,6 +19,8 @@ WITHOUT_DEFAULTS_FILE = "spark.submit.skipDefaultsFile"
 # Both hold a JSON object.
 SUBMITTED, KERNEL_DEFAULTS = "TUSK_SPARK_CONF", "TUSK_KERNEL_CONF"
 
+SECRET_NAME = re.compile(r"secret|password|token|access[._]?key|encryption\.key", re.IGNORECASE)
+
 # SparkContext.setSystemProperty sets these; they are defaults of every later SparkConf.
 system_properties: dict[str, str] = {}
 
@@ -93,8 +95,7 @@ class SparkConf:
 
     def _redacted(self) -> SparkConf:
         """Returns a copy that can be printed, without the values of keys that name a secret."""
-        secret = re.compile(r"secret|password|token|access[.]?key", re.IGNORECASE)
-        pairs = ((key, "*********(redacted)" if secret.search(key) else value) for key, value in self.getAll())
+        pairs = ((key, "*********(redacted)" if SECRET_NAME.search(key) else value) for key, value in self.getAll())
         return SparkConf(loadDefaults=False).setAll(pairs)
 
     def _below(self, prefix: str) -> dict[str, str]:

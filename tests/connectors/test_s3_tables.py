@@ -4,6 +4,7 @@ import contextlib
 import io
 import itertools
 import os
+import subprocess
 import tempfile
 import threading
 import unittest
@@ -145,6 +146,31 @@ class Tables(InFolder):
             model = Pipeline(stages=[StringIndexer(inputCol="id", outputCol="index")]).fit(numbers(count))
             model.write().overwrite().save(self.root)
         self.assertEqual(PipelineModel.load(self.root).stages[0].labels, ["0", "1", "2"])
+
+    def test_a_stream_takes_each_new_object_once(self):
+        query = spark.readStream.text(f"{self.root}/*").writeStream.format("memory").queryName("lines").start()
+        self.addCleanup(query.stop)
+        for name in ("a/1", "a/2"):
+            self.put([name])
+            query.processAllAvailable()
+        self.assertEqual(rows(spark.table("lines")), [("a/1",), ("a/2",)])
+
+    @deep
+    def test_hive_reads_and_writes_an_external_table(self):
+        self.put(["k=1/a"])
+        script = "".join(f"SET {key}={value};\n" for key, value in server.keys().items())
+        script += f"""
+            CREATE EXTERNAL TABLE logs (line string) PARTITIONED BY (k int) LOCATION '{self.root}';
+            MSCK REPAIR TABLE logs;
+            INSERT OVERWRITE TABLE logs PARTITION (k = 2) SELECT upper(line) FROM logs;
+            LOAD DATA INPATH '{self.root}/k=1/a' INTO TABLE logs PARTITION (k = 3);
+            SELECT * FROM logs ORDER BY k;
+        """
+        Path("logs.hql").write_text(script)
+        local = ["--master", "local[1]", "--conf", "spark.hadoop.fs.defaultFS=file:///"]
+        command = ["tusk", "hive", *local, "-S", "-f", "logs.hql"]
+        output = subprocess.check_output(command, text=True, env={**os.environ, "TUSK_SPARK_CONF": "{}"})
+        self.assertEqual(output.splitlines(), ["K=1/A\t2", "k=1/a\t3"])
 
     def test_keys_in_options_count_and_are_neither_stored_nor_shown(self):
         self.addCleanup(hadoop.bucket_options.clear)

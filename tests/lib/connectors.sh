@@ -12,3 +12,11 @@ use_spark_connectors() {
   "$sources/tests/compat/install.sh" connectors
   export SPARK_DIST_CLASSPATH="$compat_cache/spark-connectors/*"
 }
+
+start_s3() {  # BUCKET: sets $s3_endpoint, $s3_access_key and $s3_secret_key.
+  PYTHONPATH+=:$TUSK_SQL_PACKAGES python3 -m servers.s3 "$1" >"$scratch/s3" &
+  at_finish+=("kill $!")
+  eventually 120 test -s "$scratch/s3"
+  # shellcheck disable=SC2034
+  read -r s3_endpoint s3_access_key s3_secret_key <"$scratch/s3"
+}

@@ -14,7 +14,7 @@ from tusk._driver import settings
 from tusk._driver.shipping import pack_package, source_and_name
 from tusk._installation import configuration_folder, home, reachable_cluster
 from tusk._tables.requirements import HOME_VARIABLE, variables_for_workers
-from tusk.conf import ARCHIVES, FILES, PY_FILES, SparkConf
+from tusk.conf import ARCHIVES, FILES, PY_FILES, SECRET_NAME, SparkConf
 
 _LAUNCH = ".tusk-launch.json"
 _DEBIANS_HOME = "/usr/lib/tusk"
@@ -36,11 +36,11 @@ def submit(conf: SparkConf, path: str, arguments: list[str]) -> int:
         conf.setIfMissing("spark.pyspark.python", interpreter)
     keys = settings.engine_settings(conf)
     keys.setdefault("tusk.job.mode", "memory")
-    command = [os.path.join(home(), "bin/tusk"), "job", "run", *(f"-D{key}={value}" for key, value in keys.items())]
     # The program's path is no URI, so a # in it is part of a name.
     source, name = (os.path.abspath(path), os.path.basename(path)) if os.path.exists(path) else source_and_name(path)
     name = _without_separators(name)
     with tempfile.TemporaryDirectory(prefix="tusk-submit-") as folder:
+        command = [os.path.join(home(), "bin/tusk"), "job", "run", *_options_for(keys, folder)]
         command += ["-files", f"{_linked(source, folder)}#{name},{_LAUNCH},{os.path.basename(pack_package(folder))}"]
         for key in (FILES, PY_FILES, ARCHIVES):
             files = [source_and_name(argument) for argument in conf._list(key)]
@@ -54,6 +54,26 @@ def submit(conf: SparkConf, path: str, arguments: list[str]) -> int:
             cwd=folder,
             env={**os.environ, "TUSK_CONF_DIR": os.path.abspath(reachable_cluster() or configuration_folder())},
         )
+
+
+def _options_for(keys: dict[str, str], folder: str) -> list[str]:
+    """Other users can read a command line, so secrets go into a file. Those of spark.executorEnv are within a value."""
+    from xml.etree import ElementTree  # Every command imports this module.
+
+    options = []
+    secrets = ElementTree.Element("configuration")
+    for key, value in keys.items():
+        if SECRET_NAME.search(f"{key}={value}"):
+            setting = ElementTree.SubElement(secrets, "property")
+            ElementTree.SubElement(setting, "name").text = key
+            ElementTree.SubElement(setting, "value").text = value
+        else:
+            options.append(f"-D{key}={value}")
+    if not len(secrets):
+        return options
+    path = os.path.join(folder, "secrets.xml")
+    ElementTree.ElementTree(secrets).write(path, "utf-8")
+    return ["-conf", path, *options]
 
 
 def _without_separators(name: str) -> str:

@@ -4,6 +4,8 @@ import contextlib
 import http.client
 import http.server
 import json
+import signal
+import sys
 import threading
 from pathlib import Path
 
@@ -106,3 +108,11 @@ class Proxy(http.server.ThreadingHTTPServer):
     def server_close(self):
         self.shutdown()
         super().server_close()
+
+
+if __name__ == "__main__":
+    signal.signal(signal.SIGTERM, lambda *arguments: sys.exit())
+    with S3() as running:
+        running.client().create_dir(sys.argv[1])
+        print(f"http://{running.address} {ACCESS_KEY} {SECRET_KEY}", flush=True)
+        running.process.wait()

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from typing import Any
 
 from pyspark.sql import types as T
@@ -12,12 +11,11 @@ from tusk._tables.catalog.catalog import Catalog
 from tusk._tables.errors import error, quoted, refusal
 from tusk._tables.plan import data_types as D
 from tusk._tables.syntax.query_parser import QueryParser
-
-_SECRET = re.compile(r"(?i)secret|password|token|access[.]?key")
+from tusk.conf import SECRET_NAME
 
 
 def redacted(key: str, value: str) -> str:
-    return "*********(redacted)" if _SECRET.search(key) else value
+    return "*********(redacted)" if SECRET_NAME.search(key) else value
 
 
 class ClauseParser(QueryParser):

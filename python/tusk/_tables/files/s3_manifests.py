@@ -49,19 +49,21 @@ class Manifest:
     old_folders: list[str]
     marks_success: bool
 
+    def __post_init__(self) -> None:
+        for name in [*self.files.keys(), *self.folders, *self.old_files, *self.old_folders]:
+            if {"", ".", ".."} & set(name.split("/")):
+                text = f"The commit {self.uri} would change '{name}', which is not a valid path. Remove that object."
+                raise error("SparkException", "", text)
+
     @classmethod
     def read(cls, uri: str) -> Manifest:
         try:
             fields = json.loads(fs.read_bytes(uri))
             if fields.pop("version") != VERSION:
                 raise error("SparkException", "", f"A newer Tusk began a commit in {fs.parent(uri)}. Use that one.")
-            manifest = cls(uri, **fields)
-            names = [*manifest.files.keys(), *manifest.folders, *manifest.old_files, *manifest.old_folders]
-            if any({"", ".", ".."} & set(name.split("/")) for name in names):
-                raise _damaged(uri)
+            return cls(uri, **fields)
         except (ValueError, TypeError, KeyError, AttributeError):
             raise _damaged(uri) from None
-        return manifest
 
     def put(self) -> None:
         fields = {name: value for name, value in vars(self).items() if name != "uri"}
@@ -89,8 +91,8 @@ class Manifest:
     def finish(self) -> None:
         try:
             self._exchange()
-        except FileNotFoundError:
-            if fs.status(self.uri):  # Otherwise another writer has finished it.
+        except OSError as failure:
+            if isinstance(failure, TimeoutError) or fs.status(self.uri):  # Otherwise another writer has finished it.
                 raise
         if self.marks_success:
             fs.write_bytes(self._in_target(SUCCESS), b"")
