@@ -365,7 +365,7 @@ class Settings(unittest.TestCase):
     def test_instance_metadata_is_forbidden_while_a_client_is_made(self):
         with mock.patch("os.environ", {}), mock.patch("pyarrow.fs.S3FileSystem", lambda **given: dict(os.environ)):
             during = s3_client.new_client(s3_settings.of_bucket("b", server.keys().get))
-            self.assertEqual((during, os.environ), ({"AWS_EC2_METADATA_DISABLED": "true"}, {}))
+            self.assertEqual((during["AWS_EC2_METADATA_DISABLED"], os.environ), ("true", {}))
 
 
 if __name__ == "__main__":

@@ -29,8 +29,10 @@ from tusk._tables.plan.expressions import Expr
 from tusk._tables.relations import RelationPlanner
 from tusk._tables.session import Session
 from tusk._tables.syntax.type_names import parse_type
+from tusk.conf import SECRET_NAME
 from tusk.rdd import RDD
 
+_COLUMNS_OF_SET = ["key", "value"]
 # The client would upload large lists to a server.
 _OF_CLIENT = {
     f"spark.sql.session.localRelation{name}": str(1 << 62)
@@ -204,5 +206,6 @@ class ConnectSession(SparkSession):
             for _, name in formatter._temp_views:
                 del self.tables.views_of_query[name.lower()]
         frame = found.over(found.node)
-        frame.text = text if found.fields else ""  # A statement that gives no rows may hold a password.
+        may_hold_secret = not found.fields or found.names == _COLUMNS_OF_SET and SECRET_NAME.search(text)
+        frame.text = "" if may_hold_secret else text
         return self.data_frame(frame)

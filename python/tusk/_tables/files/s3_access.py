@@ -17,7 +17,7 @@ SCHEMES = ("s3a", "s3", "s3n")
 _PREFIXES = tuple(f"{scheme}://" for scheme in SCHEMES)
 
 _received: dict[str, S3Settings] = {}  # By bucket.
-_without_context: Callable[[str], S3Settings] = partial(s3_settings.of_bucket, lookup={}.get)
+_without_context: Callable[[str], S3Settings] | None = None
 
 
 def is_s3(uri: str) -> bool:
@@ -64,7 +64,11 @@ def _of_program(context: SparkContext, bucket: str, key: str) -> str | None:
 def settings(bucket: str) -> S3Settings:
     if context := SparkContext._active_spark_context:
         return s3_settings.of_bucket(bucket, partial(_of_program, context, bucket))
-    return _received.get(bucket) or _without_context(bucket)
+    if bucket in _received:
+        return _received[bucket]
+    if _without_context is None:  # The defaults might lead to another server than the program's.
+        raise ConnectionError(f"The bucket {bucket} cannot be used without a running SparkContext")
+    return _without_context(bucket)
 
 
 class Access:

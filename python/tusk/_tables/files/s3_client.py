@@ -18,6 +18,7 @@ from tusk._tables.files.libhdfs import os_error
 from tusk._tables.files.s3_settings import S3Settings
 
 _NO_METADATA = "AWS_EC2_METADATA_DISABLED"
+_CHECKSUMS = "AWS_REQUEST_CHECKSUM_CALCULATION"
 _FIRST_ARROW_WITH_DELAYED_OPEN = 21
 _OTHER_REGION = re.compile(r"the bucket is located in '([\w-]+)'")
 _DENIED = re.compile(r"ACCESS_DENIED|ACCESS_KEY|SIGNATURE|Token|status 40[13]")
@@ -48,19 +49,26 @@ def arguments(settings: S3Settings) -> dict[str, Any]:
     return given
 
 
-def new_client(settings: S3Settings) -> pa.fs.S3FileSystem:
-    """Unless a variable forbids it, the AWS SDK asks the instance metadata service whenever a client is made."""
+@contextlib.contextmanager
+def _environment(variables: dict[str, str]) -> Iterator[None]:
     with _environment_lock:
-        before = os.environ.get(_NO_METADATA)
-        if settings.credentials.source != "instance":
-            os.environ[_NO_METADATA] = "true"
+        before = {name: os.environ[name] for name in variables if name in os.environ}
+        os.environ.update(variables)
         try:
-            return pa.fs.S3FileSystem(**arguments(settings))
+            yield
         finally:
-            if before is None:
-                os.environ.pop(_NO_METADATA, None)
-            else:
-                os.environ[_NO_METADATA] = before
+            for name in variables.keys() - before.keys():
+                del os.environ[name]
+            os.environ.update(before)
+
+
+def new_client(settings: S3Settings) -> pa.fs.S3FileSystem:
+    # As in Hadoop, uploads carry no trailing checksums. Some servers are slow with them, or reject them.
+    variables = {_CHECKSUMS: os.environ.get(_CHECKSUMS, "when_required")}
+    if settings.credentials.source != "instance":
+        variables[_NO_METADATA] = "true"  # Otherwise the AWS SDK asks for the region whenever a client is made.
+    with _environment(variables):
+        return pa.fs.S3FileSystem(**arguments(settings))
 
 
 def connect(bucket: str, settings: S3Settings) -> tuple[pa.fs.S3FileSystem, S3Settings]:
