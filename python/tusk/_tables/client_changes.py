@@ -37,7 +37,7 @@ from pyspark.sql.connect.readwriter import DataFrameReader
 from pyspark.sql.connect.session import SparkSession as ConnectSession
 
 import tusk.sql
-from tusk._tables.errors import analysis_error, refusal
+from tusk._tables.errors import analysis_error, error, refusal
 from tusk._tables.java_maps import in_sparks_order
 from tusk._tables.python_functions import dumps_for_sail
 from tusk._tables.python_rows import RowsConversion

@@ -9,7 +9,7 @@ from tusk._tables.functions import durations, labels
 from tusk._tables.functions.lambdas import over_elements
 from tusk._tables.functions.registry import Call, Nullable, define, known_value, template
 from tusk._tables.plan import data_types as D
-from tusk._tables.plan.expressions import Expr, Generator, call, literal, struct_of
+from tusk._tables.plan.expressions import Column, Expr, Generator, call, literal, struct_of, unless_null
 from tusk._tables.syntax.literals import interval_of_text
 
 
@@ -51,6 +51,10 @@ def _window_micros(duration: Expr) -> int:
     return known_value(interval)
 
 
+def _shifted(micros: Expr, distance: int) -> Expr:
+    return call("+", D.LONG, micros, literal(distance, D.LONG)) if distance else micros
+
+
 @define(
     "window",
     "timestamp|timestamp_ntz|struct, constant any, constant any?, constant any?",
@@ -66,16 +70,19 @@ def _time_window(c: Call) -> Expr:
         raise c.mismatch("PARAMETER_CONSTRAINT_VIOLATION", "it needs abs(start) < slide <= duration")
     time = c.sql("window_time($0)") if isinstance(c.types[0], T.StructType) else c.args[0]
     moment = c.sql("unix_micros($0)", time) if time.type == D.TIMESTAMP else durations.clock_micros(time)
-    last = c.sql(f"$0 - pmod($0 - {start}L, {slide}L)", moment)
-    candidates = f"transform(sequence({-(-length // slide) - 1}L, 0L, -1L), n -> $1 - n * {slide}L)"
-    starts = c.sql(f"filter({candidates}, s -> s + {length}L > $0)", moment, last)
+    last = call("-", D.LONG, moment, c.sql(f"pmod($0, {slide}L)", _shifted(moment, -start)))
 
-    def window(first: Expr, _: Expr) -> Expr:
-        ends = [first, c.sql(f"$0 + {length}L", first)]
+    def window(first: Expr, *_: Expr) -> Expr:
+        ends = [first, _shifted(first, length)]
         if time.type == D.TIMESTAMP:
             return struct_of(["start", "end"], [c.sql("timestamp_micros($0)", end) for end in ends])
         return struct_of(["start", "end"], [durations.on_day(literal(0, D.DATE), end) for end in ends])
 
+    if slide == length and isinstance(time, Column):  # Without lambdas, each batch of a stream is planned faster.
+        only = window(last.but(nullable=True))
+        return Generator(unless_null(time, call("array", T.ArrayType(only.type), only)), flat=True, time_window=True)
+    candidates = f"transform(sequence({-(-length // slide) - 1}L, 0L, -1L), n -> $1 - n * {slide}L)"
+    starts = c.sql(f"filter({candidates}, s -> s + {length}L > $0)", moment, last)
     return Generator(over_elements(c, "transform", starts, window), flat=True, time_window=True)
 
 
