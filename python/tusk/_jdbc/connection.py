@@ -52,6 +52,7 @@ class Connection:
     DRIVER_ERRORS: tuple[type[Exception], ...] = ()
     MISSING_TABLE_CODES: tuple[object, ...] = ()
     LOADS_IN_TASKS = False
+    KEEPS_WALL_CLOCKS = False  # Otherwise Spark takes a TIMESTAMP_NTZ for a time in UTC.
 
     def __init__(self, database: Database) -> None:
         options = database.options

@@ -81,7 +81,7 @@ class MySql(Connection):
 
     def describe(self, relation: Relation) -> list[Column]:
         fields = self._executed(relation.without_rows())._result.fields  # The public description lacks the flags.
-        return [mysql_types.column_of(field, self.database.options) for field in fields]
+        return [mysql_types.column_of(field, self.database.options, self.zone) for field in fields]
 
     def estimated_rows(self, relation: Relation) -> int:
         try:
@@ -97,7 +97,7 @@ class MySql(Connection):
             return literals.quoted(values, escapes_backslashes=not is_standard)
         if isinstance(kind, D.FLOATING) and pc.is_finite(values).false_count:
             raise self.failure("MySQL cannot store NaN or infinity. Replace them, for example by nanvl.")
-        texts = literals.texts(wall_clocks(values, self.zone) if kind == D.TIMESTAMP else values)
+        texts = literals.texts(wall_clocks(values, self.zone) if pa.types.is_timestamp(values.type) else values)
         if kind == D.BINARY:
             return concatenated("x'", texts, "'")
         return concatenated("'", texts, "'") if isinstance(kind, D.DATETIMES) else texts

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from functools import partial
 from typing import Any
 
@@ -30,7 +31,7 @@ _NUMBERS = {
 _DATES = {FIELD_TYPE.DATE: D.DATE, FIELD_TYPE.DATETIME: D.TIMESTAMP_NTZ, FIELD_TYPE.TIMESTAMP: D.TIMESTAMP}
 
 
-def column_of(field: Any, options: Options) -> Column:
+def column_of(field: Any, options: Options, zone: dt.tzinfo) -> Column:
     """Takes PyMySQL's description of a column."""
     name, code = field.name, field.type_code
     is_flag = code == FIELD_TYPE.TINY and not field.flags & FLAG.UNSIGNED and options.flag("tinyInt1isBit", True)
@@ -43,12 +44,12 @@ def column_of(field: Any, options: Options) -> Column:
     if code in _DATES:
         allows_zero = options.text("zeroDateTimeBehavior", "").lower().startswith("convert")
         decode = partial(_without_zero_dates, allows_zero)
-        return Column(name, _DATES[code], is_comparable=True, is_wall_clock=True, decode=decode)
+        return Column(name, _DATES[code], is_comparable=True, zone=zone, decode=decode)
     if code == FIELD_TYPE.TIME:
         return Column(name, D.TIMESTAMP_NTZ, "concat('1970-01-01 ', left({}, 12))")
     if code == FIELD_TYPE.YEAR:
         is_date = options.flag("yearIsDateType", True)
-        return Column(name, D.DATE, "concat({}, '-01-01')") if is_date else Column(name, D.SHORT)
+        return Column(name, D.DATE, "concat({}, '-01-01')") if is_date else Column(name, D.INT)
     if field.charsetnr == _BINARY_CHARSET:
         return Column(name, D.STRING if code == FIELD_TYPE.JSON else D.BINARY)
     if code == FIELD_TYPE.STRING:

@@ -41,6 +41,7 @@ class Postgres(Connection):
     DRIVER_ERRORS = (adbc.Error, OSError, pa.ArrowException)
     MISSING_TABLE_CODES = ("42P01",)
     LOADS_IN_TASKS = True
+    KEEPS_WALL_CLOCKS = True
     ESCAPE_PREFIX = "E"
 
     def __init__(self, database: Database) -> None:

@@ -112,7 +112,7 @@ def _comparison(column: str, operator: str, values: Sequence[Any], kind: T.DataT
     texts = [text for value in values if (text := _literal(value, kind))]
     if len(texts) < len(values):
         return None
-    if kind == D.TIMESTAMP:  # With a day's margin it does not matter in which zone the database takes the text.
+    if kind in (D.TIMESTAMP, D.TIMESTAMP_NTZ):  # With a day's margin, the zone of the text does not matter.
         after = f"{column} > {time_literal(min(values) - DAY, kind)}"
         before = f"{column} < {time_literal(max(values) + DAY, kind)}"
         return {">": after, "<": before, "!": None}.get(operator[0], f"{after} AND {before}")

@@ -13,7 +13,8 @@ from tusk._jdbc import pool, ranges, values
 from tusk._jdbc.connection import Connection
 from tusk._jdbc.database import Database
 from tusk._jdbc.pushdown import Pushdown
-from tusk._jdbc.schemas import Column, Relation, innermost
+from tusk._jdbc.schemas import Column, Relation
+from tusk._jdbc.type_options import requested_columns
 from tusk._tables.connectors import PartitionedSource, PartitionReader
 from tusk._tables.files import file_systems
 from tusk._tables.formats.arrow_format import read_batches
@@ -23,8 +24,6 @@ from tusk._tables.plan import data_types as D
 from tusk._tables.plan.expressions import Expr
 from tusk._tables.plan.nodes import Scan
 from tusk._tables.plan.translation import Translation
-from tusk._tables.settings import Settings
-from tusk._tables.syntax.type_names import parse_schema
 
 _VALUE_BYTES = 12  # A guess.
 _NO_COLUMN = Column("nothing", D.INT, "1")
@@ -37,33 +36,9 @@ def _relation(options: Options) -> Relation:
     return Relation(table or f"({query}\n) tusk_subquery", options.text("prepareQuery", ""))
 
 
-def option_types(options: Options, name: str, settings: Settings) -> dict[str, T.DataType]:
-    """Reads an option such as customSchema. The keys are folded names."""
-    text = options.get(name)
-    schema = D.in_session(parse_schema(text), settings) if text else T.StructType()
-    if not isinstance(schema, T.StructType):
-        raise bad_option(f"{name} must list names and types, such as 'id BIGINT, name VARCHAR(20)'.")
-    return {settings.fold(field.name): field.dataType for field in schema}
-
-
-def _with_instants(kind: T.DataType) -> T.DataType:
-    return T.ArrayType(_with_instants(kind.elementType)) if isinstance(kind, T.ArrayType) else D.TIMESTAMP
-
-
-def _with_settings(column: Column, options: Options, settings: Settings) -> Column:
-    if innermost(column.type) != D.TIMESTAMP:
-        column = column._replace(is_wall_clock=True)
-    prefers_ntz = options.flag("preferTimestampNTZ", D.session_timestamp(settings) == D.TIMESTAMP_NTZ)
-    if innermost(column.type) == D.TIMESTAMP_NTZ and not prefers_ntz:
-        column = column._replace(type=_with_instants(column.type))
-    if options.is_on("legacy.charVarcharAsString") or not options.is_on("readSideCharPadding", True):
-        column = column._replace(char_length=0)
-    return column
-
-
 def _converted(connection: Connection, array: pa.Array, column: Column) -> pa.Array:
     try:
-        return values.converted(array, column, connection.zone)
+        return values.converted(array, column)
     except values.CONVERSION_ERRORS as error:
         what = f"The column {column.name} cannot be read as {column.type.simpleString()}"
         raise connection.failure(f"{what}: {error}. The option customSchema gives it another type.") from None
@@ -85,28 +60,18 @@ class JdbcSource(PartitionedSource):
 
     def __init__(self, session: Any, database: Database, predicates: Sequence[str]) -> None:
         settings = session.settings
-        options = Options(database.properties, settings)
         self._session = session
         self._database = database
-        self._relation = _relation(options)
+        self._relation = _relation(database.options)
         self._dialect = pool.dialect_of(database)
         with pool.connected(database, for_reading=True) as connection:
             described = connection.describe(self._relation)
             self._rows = connection.estimated_rows(self._relation)
         session.catalog.check_distinct([column.name for column in described])
-        custom = option_types(options, "customSchema", settings)
-        columns = [_with_settings(column, options, settings) for column in described]
-        self._columns = [self._retyped(column, custom.get(settings.fold(column.name))) for column in columns]
+        self._columns = requested_columns(described, database, settings)
         self.schema = T.StructType([column.field for column in self._columns])
         quoted = self._dialect.quoted
         self._conditions = predicates or ranges.conditions(self.schema, database, settings, quoted) or ["1=1"]
-
-    def _retyped(self, column: Column, kind: T.DataType | None) -> Column:
-        if kind is None or D.stored(kind) == column.type:
-            return column
-        if D.stored(kind) == D.STRING:
-            return Column(column.name, D.STRING, self._dialect.AS_TEXT)
-        return column._replace(type=D.stored(kind), is_comparable=False, char_length=0)
 
     def describe(self) -> str:
         return f"Scan JDBCRelation({' '.join(self._relation.text.split())}) [numPartitions={self.partitions()}]"

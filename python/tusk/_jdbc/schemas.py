@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import re
 import uuid
 from collections.abc import Callable
@@ -69,7 +70,7 @@ class Column(NamedTuple):
     type: T.DataType
     selection: str = "{}"  # The SQL that fetches it, with {} for its quoted name.
     is_comparable: bool = False  # The database compares the same values that we read, so it may filter by them.
-    is_wall_clock: bool = False  # Its times, if it is read as such, have no zone.
+    zone: dt.tzinfo | None = None  # The zone of its times. Without one, they come as instants.
     char_length: int = 0  # The n of CHAR(n).
     decode: Callable[[pa.Array], pa.Array] | None = None  # The first step from the driver's values to Spark's.
 
@@ -86,7 +87,3 @@ def decimal_type(precision: int = 0, scale: int = 0) -> T.DecimalType:
     precision = max(precision, scale, precision - scale)
     excess = max(precision - D.MAX_PRECISION, 0)
     return T.DecimalType(precision - excess, max(scale - excess, 0))
-
-
-def innermost(kind: T.DataType) -> T.DataType:
-    return innermost(kind.elementType) if isinstance(kind, T.ArrayType) else kind

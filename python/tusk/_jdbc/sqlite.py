@@ -16,7 +16,7 @@ from pyspark.sql import types as T
 from tusk._jdbc import literals
 from tusk._jdbc.connection import Connection
 from tusk._jdbc.schemas import UNSIGNED_LONG, Column, Relation, Table, decimal_type
-from tusk._jdbc.values import WALL_CLOCK, instants, wall_clocks
+from tusk._jdbc.values import WALL_CLOCK, instants
 from tusk._tables.errors import refusal
 from tusk._tables.formats import columns
 from tusk._tables.plan import data_types as D
@@ -45,17 +45,13 @@ def _to_array(values: Sequence) -> pa.Array:
     return pa.array(values)
 
 
-def _whole_numbers(values: pa.Array) -> pa.Array:
-    """SQLite lets a column of integers hold 1.5, which must not be cut in silence."""
-    return values.cast(pa.int64())
-
-
-def _time_texts(zone: dt.tzinfo, values: pa.Array) -> pa.Array:
-    """A time is either text or a number of milliseconds."""
+def _times(zone: dt.tzinfo, values: pa.Array) -> pa.Array:
+    """A time is either a number of milliseconds, or the text of a wall clock."""
     texts = values.cast(pa.string())
     is_number = pc.match_substring_regex(texts, r"^-?\d+$")
-    micros = pc.multiply_checked(columns.only(texts, is_number).cast(pa.int64()), 1000)
-    return pc.if_else(is_number, wall_clocks(micros, zone).cast(pa.string()), texts)
+    numbers = columns.only(texts, is_number).cast(pa.int64()).view(_MILLISECONDS)
+    others = instants(columns.only(texts, pc.invert(is_number)).cast(WALL_CLOCK), zone)
+    return pc.coalesce(others, numbers.cast(others.type))
 
 
 class Sqlite(Connection):
@@ -112,12 +108,10 @@ class Sqlite(Connection):
                 name, self._type_of_first_value(relation, name, modifiers) or kind or decimal_type(*modifiers)
             )
         if isinstance(kind, D.DATETIMES):
-            return Column(name, kind, decode=partial(_time_texts, self.zone))
+            return Column(name, kind, decode=partial(_times, self.zone))
         if word in ("CHAR", "CHARACTER") and modifiers:
             return Column(name, kind, char_length=modifiers[0])
-        if kind in (D.INT, D.LONG, UNSIGNED_LONG):
-            return Column(name, kind, is_comparable=True, decode=_whole_numbers)
-        return Column(name, kind, is_comparable=kind in (D.STRING, D.DOUBLE))
+        return Column(name, kind, is_comparable=kind in (D.INT, D.LONG, UNSIGNED_LONG, D.DOUBLE, D.STRING))
 
     def _type_of_first_value(self, relation: Relation, name: str, modifiers: Sequence[int]) -> T.DataType | None:
         column = self.quoted(name)
@@ -131,7 +125,7 @@ class Sqlite(Connection):
         if isinstance(kind, T.DecimalType):
             values = literals.texts(values)
         elif isinstance(kind, D.DATETIMES):
-            times = values if kind == D.TIMESTAMP else instants(values.cast(WALL_CLOCK), self.zone)
+            times = instants(values.cast(WALL_CLOCK), self.zone) if kind == D.DATE else values
             values = pc.floor_temporal(times, unit="millisecond").cast(_MILLISECONDS).view(pa.int64())
         return values.to_pylist()
 

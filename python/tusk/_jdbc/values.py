@@ -9,6 +9,7 @@ from functools import partial
 import numpy as np
 import pyarrow as pa
 import pyarrow.compute as pc
+from pyspark.sql import types as T
 
 from tusk._jdbc.schemas import Column
 from tusk._tables.formats import columns, java_text, text_values, zone_offsets
@@ -56,30 +57,37 @@ def _numbers(values: pa.Array, kind: pa.DataType) -> pa.Array:
     return columns.completed(parsed, texts, partial(_fitted_number, kind))
 
 
-def _times(values: pa.Array, kind: pa.DataType, zone: dt.tzinfo, is_wall_clock: bool) -> pa.Array:
+def _times(values: pa.Array, kind: pa.DataType, zone: dt.tzinfo | None) -> pa.Array:
     if pa.types.is_integer(values.type):
         raise ValueError("it has numbers")
-    if kind == _INSTANT:
-        return instants(values.cast(WALL_CLOCK), zone) if is_wall_clock else values.cast(kind)
-    local = wall_clocks(values, zone) if values.type == _INSTANT else values.cast(WALL_CLOCK)
-    return local.cast(kind)
+    if not zone:
+        return values.cast(kind)
+    if values.type == _INSTANT:
+        times = values if pa.types.is_timestamp(kind) else wall_clocks(values, zone)
+    else:
+        local = values.cast(WALL_CLOCK)
+        times = instants(local, zone) if pa.types.is_timestamp(kind) else local
+    return times.cast(kind)
 
 
-def _scalars(zone: dt.tzinfo, is_wall_clock: bool, values: pa.Array, kind: pa.DataType) -> pa.Array:
+def _scalars(zone: dt.tzinfo | None, values: pa.Array, kind: pa.DataType) -> pa.Array:
     if values.type == kind:
         return values
     if values.type == pa.binary():
         values = values.cast(pa.string())
     if pa.types.is_temporal(kind):
-        return _times(values, kind, zone, is_wall_clock)
+        return _times(values, kind, zone)
     if pa.types.is_integer(kind) or pa.types.is_decimal(kind):
         return _numbers(values.cast(pa.int8()) if values.type == pa.bool_() else values, kind)
     return values.cast(kind, safe=not pa.types.is_floating(kind))
 
 
-def converted(values: pa.Array, column: Column, zone: dt.tzinfo) -> pa.Array:
+def converted(values: pa.Array, column: Column) -> pa.Array:
     """Raises one of CONVERSION_ERRORS."""
     if column.decode:
         values = column.decode(values)
-    values = columns.conformed(values, arrow_type(column.type), partial(_scalars, zone, column.is_wall_clock))
+    kind = arrow_type(column.type)
+    if column.is_comparable and isinstance(column.type, T.NumericType) and values.type != kind:
+        return values.cast(pa.string()).cast(kind)  # It must not round, although SQLite's integers may hold 1.5.
+    values = columns.conformed(values, kind, partial(_scalars, column.zone))
     return pc.utf8_rpad(values, column.char_length) if column.char_length else values

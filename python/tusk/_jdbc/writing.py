@@ -10,9 +10,9 @@ from pyspark.sql import types as T
 from tusk._jdbc import pool
 from tusk._jdbc.connection import Connection
 from tusk._jdbc.database import Database
-from tusk._jdbc.reading import option_types
 from tusk._jdbc.schemas import Table
 from tusk._jdbc.staging import staged
+from tusk._jdbc.type_options import option_types
 from tusk._tables.analysis.frames import Frame
 from tusk._tables.errors import analysis_error, quoted
 from tusk._tables.formats.options import bad_option
