@@ -140,7 +140,11 @@ class StreamReads(KafkaCase):
         self.fill("")
         producer = Producer({**self.kafka.client_settings(), "transactional.id": self.topic})
         producer.init_transactions()
-        for value, end in [("a", producer.commit_transaction), ("b", producer.abort_transaction), ("c", producer.flush)]:
+        for value, end in [
+            ("a", producer.commit_transaction),
+            ("b", producer.abort_transaction),
+            ("c", producer.flush),
+        ]:
             producer.begin_transaction()
             producer.produce(self.topic, value)
             producer.flush()

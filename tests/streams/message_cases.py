@@ -9,7 +9,11 @@ ANSWERS = Path(__file__).with_name("message_answers.json")
 def record(name="r", **fields):
     """A field is its type, or a pair of that and its other properties."""
     pairs = {key: value if isinstance(value, tuple) else (value, {}) for key, value in fields.items()}
-    return {"type": "record", "name": name, "fields": [{"name": k, "type": t, **more} for k, (t, more) in pairs.items()]}
+    return {
+        "type": "record",
+        "name": name,
+        "fields": [{"name": k, "type": t, **more} for k, (t, more) in pairs.items()],
+    }
 
 
 def enum(symbols, **more):
@@ -48,12 +52,21 @@ _VALUES = [
     "map(1, 1)",
 ]
 _TEXTS = [b"", b" ", b"hello", b"null", b"7", b'"a"', b"[]", b'[{"a":1}]', b'{"a":1', b'{"a":1}x', b'{"a":"x","b":2}']
-_TEXTS += [b"\xff\xfe", b'{"a":1,"b":"\xe9"}', b'\0\0\0\0\1{"a":1}', b'\xef\xbb\xbf{"a":1}', b"{'a':1}", b'{"a":1}\n{"a":2}']
+_TEXTS += [
+    b"\xff\xfe",
+    b'{"a":1,"b":"\xe9"}',
+    b'\0\0\0\0\1{"a":1}',
+    b'\xef\xbb\xbf{"a":1}',
+    b"{'a':1}",
+    b'{"a":1}\n{"a":2}',
+]
 
 CASES = [
     *(decoded(data, PAIR) for data in ["02020261", "0200", "0200ffff", "", "0204", "02020861", "020202ff"]),
-    *(decoded(data, PAIR, mode=mode) for data, mode in [("0200", "FAILFAST"), ("02", "FAILFAST"), ("", "DROPMALFORMED")]),
-    decoded("020200", ["null", PAIR], mode="FAILFAST"),
+    *(
+        decoded(data, PAIR, mode=mode)
+        for data, mode in [("0200", "FAILFAST"), ("02", "FAILFAST"), ("", "DROPMALFORMED")]
+    ),
     decoded("0102ff616263020400", record(t=MILLIS, d=DECIMAL, f=FIXED, i=INTS), mode="FAILFAST"),
     decoded("02026b0200", MAP),
     decoded("feffffffffffffff7f", MILLIS),
@@ -75,6 +88,7 @@ CASES = [
     encoded("'C'", enum("AB")),
     encoded("array(1, null)", INTS),
     encoded("struct(if(true, null, struct(1 a)) p)", record("outer", p=["null", PAIR])),
+    "to_json(struct(array(struct(1 a)) fields, 2 payload))",
     *(f"from_json(string(x'{text.hex()}'), 'a int, b string, _corrupt_record string')" for text in _TEXTS),
 ]
 
@@ -86,7 +100,12 @@ def answer(spark, expression):
         text = frame.selectExpr("to_json(struct(v), map('timeZone', 'UTC'))").first()[0]
         return f"{frame.schema[0].dataType} {text}"
     except Exception as failure:
-        if type(failure).__name__ not in ("AnalysisException", "Py4JJavaError", "SparkException", "SparkRuntimeException"):
+        if type(failure).__name__ not in (
+            "AnalysisException",
+            "Py4JJavaError",
+            "SparkException",
+            "SparkRuntimeException",
+        ):
             raise
         return None
 

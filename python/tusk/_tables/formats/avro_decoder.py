@@ -34,7 +34,9 @@ class AvroDecoder:
     def decode(self, messages: pa.Array) -> pa.Array:
         # A record around the value tells a damaged message from one that holds a null.
         record = pa.struct([("value", self._writer.kind)])
-        found = kernels.run("DecodeAvroMessages", messages.cast(pa.binary()), record, schema=["r1", *self._writer.words])
+        found = kernels.run(
+            "DecodeAvroMessages", messages.cast(pa.binary()), record, schema=["r1", *self._writer.words]
+        )
         values, is_bad = _resolved(found.field(0), self._writer, self._reader, "")
         values = columns.conformed(values, self._kind)
         is_bad = is_bad | _nulls(found)

@@ -14,7 +14,7 @@ import pyarrow.compute as pc
 from pyspark.sql import types as T
 
 from tusk._tables.errors import analysis_error, refusal
-from tusk._tables.formats import format_of
+from tusk._tables.formats import columns, format_of
 from tusk._tables.formats.java_text import double_text
 from tusk._tables.formats.json_parser import NOTHING, Fraction, JsonParser, Whole
 from tusk._tables.formats.options import Options
@@ -22,7 +22,7 @@ from tusk._tables.formats.record_format import RecordFormat
 from tusk._tables.functions import labels
 from tusk._tables.functions.registry import Call, Nullable, define, known_value, passed_on
 from tusk._tables.plan import data_types as D
-from tusk._tables.plan.expressions import Expr, case, literal
+from tusk._tables.plan.expressions import Expr, case, literal, sail_cast
 from tusk._tables.syntax.type_names import parse_schema, parse_type
 
 
@@ -168,6 +168,15 @@ def _schema_of_csv(c: Call) -> Expr:
     return literal(D.sql_name(_format(c, 1).schema_of_text(c.constant(0))))
 
 
+def with_stable_type(value: Expr) -> Expr:
+    """Sail changes the type of a constant array of structs after it has fixed a Python function's signature."""
+    kinds = list(columns.types_within(value.type))
+    may_change = any(isinstance(kind, T.ArrayType) and isinstance(kind.elementType, D.NESTED) for kind in kinds)
+    repeats_names = any(isinstance(kind, T.StructType) and len(set(kind.names)) < len(kind) for kind in kinds)
+    can_cast = not repeats_names and D.NULL not in kinds
+    return sail_cast(value, value.type) if may_change and can_cast else value
+
+
 def _lines_of(format: RecordFormat, schema: T.StructType, wrapped: bool, values: pa.Array) -> pa.Array:
     """Writes each value as our writer of files does."""
     present = values.drop_null()
@@ -189,7 +198,7 @@ def _written(c: Call) -> Expr:
     schema = D.stored(T.StructType().add("v", value.type) if wrapped else value.type)
     format = _format(c, 1, linesep="\n")
     format.check_writable(schema)
-    return c.vectorized(partial(_lines_of, format, schema, wrapped), D.STRING, value)
+    return c.vectorized(partial(_lines_of, format, schema, wrapped), D.STRING, with_stable_type(value))
 
 
 def _indented(indent: str, xml: str) -> str:
