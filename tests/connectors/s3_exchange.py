@@ -6,22 +6,23 @@ from pyspark.sql import SparkSession
 from servers.s3 import ACCESS_KEY, SECRET_KEY
 
 PLAIN = [
-    *(f"CAST(id - 2 AS {kind})" for kind in ("boolean", "tinyint", "smallint", "int", "bigint", "float", "double")),
+    *(f"CAST(id - 2 AS {kind})" for kind in ("boolean", "int", "bigint", "float", "double")),
     "12345678901234567890.123456789012345678BD",
     "'é, \"' || id",
     "DATE '2024-02-29'",
     "TIMESTAMP '2024-03-01 20:00:00.125'",
 ]
+SMALL_INTEGERS = ["-128Y", "32767S"]
 LOCAL_TIME = "TIMESTAMP_NTZ '2024-03-10 02:30:00'"
 OTHERS = ["X'00FF'", "array(id, NULL)", "map('a', id)", "named_struct('a', id, 'b', array('c'))"]
 INTERVAL = "INTERVAL '1 02:03:04' DAY TO SECOND"
 VALUES = {
     "text": ["'line ' || id"],
-    "csv": [*PLAIN, LOCAL_TIME],
-    "json": [*PLAIN, LOCAL_TIME, *OTHERS],
-    "orc": [*PLAIN, LOCAL_TIME, *OTHERS],
-    "avro": [*PLAIN, LOCAL_TIME, *OTHERS],
-    "parquet": [*PLAIN, LOCAL_TIME, *OTHERS, INTERVAL],
+    "csv": [*PLAIN, *SMALL_INTEGERS, LOCAL_TIME],
+    "json": [*PLAIN, *SMALL_INTEGERS, LOCAL_TIME, *OTHERS],
+    "orc": [*PLAIN, *SMALL_INTEGERS, LOCAL_TIME, *OTHERS],
+    "avro": [*PLAIN, LOCAL_TIME, *OTHERS],  # It stores smaller integers as int.
+    "parquet": [*PLAIN, *SMALL_INTEGERS, LOCAL_TIME, *OTHERS, INTERVAL],
 }
 
 

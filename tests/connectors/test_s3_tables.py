@@ -83,7 +83,9 @@ class Tables(InFolder):
             path = f"{scheme}://lake//formats/{format}/"
             numbers(3).write.save(path, format, partitionBy="k")
             self.assertEqual(rows(spark.read.load(path, format, inferSchema=True)), [(0, 0), (1, 1), (2, 0)])
-            self.assertEqual([each.name for each in fs.children(f"s3a://lake/formats/{format}")], ["_SUCCESS", "k=0", "k=1"])
+            self.assertEqual(
+                [each.name for each in fs.children(f"s3a://lake/formats/{format}")], ["_SUCCESS", "k=0", "k=1"]
+            )
 
     def test_save_modes_work_also_at_a_buckets_root(self):
         path = "s3a://other"
@@ -349,7 +351,9 @@ class Settings(unittest.TestCase):
         with tempfile.NamedTemporaryFile() as file:
             Path(file.name).write_text("[work]\naws_access_key_id = of-profile\naws_secret_access_key = a%b\n")
             os.environ.update(AWS_SHARED_CREDENTIALS_FILE=file.name, AWS_PROFILE="work")
-            self.check({provider: "software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider"}, secret_key="a%b")
+            self.check(
+                {provider: "software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider"}, secret_key="a%b"
+            )
         self.assertRaisesRegex(Exception, "provider my.Own", self.check, {provider: "my.Own"})
         del os.environ["AWS_ACCESS_KEY_ID"]
         self.assertRaisesRegex(PermissionError, "no credentials", self.check, {})

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 import errno
-from contextlib import AbstractContextManager, suppress
+from contextlib import AbstractContextManager
 
 from pyarrow.fs import FileInfo, FileSelector, FileType
 
@@ -113,10 +113,10 @@ class Bucket:
             self._client.delete_dir(self._full(path))
 
     def _delete_left_folders(self, path: str) -> None:
-        # Arrow deletes outer markers first. SeaweedFS has real folders, and keeps those that are not empty yet.
-        left = [name for name, _, is_folder, *_ in self.children(path) if is_folder]
-        for name in left:
-            with suppress(FileNotFoundError):
-                self.delete(f"{path}/{name}", recursive=True)
+        """Arrow deletes a marker before the keys below it. SeaweedFS then keeps a folder that only its parent lists."""
+        left = [f"{path}/{name}" for name, _, is_folder, *_ in self.children(path) if is_folder]
+        for folder in left:
+            self.make_folders(folder)
+            self.delete(folder, recursive=True)
         if left:
             self._delete_prefix(path)

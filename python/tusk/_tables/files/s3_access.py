@@ -30,7 +30,9 @@ def bucket_of(uri: str) -> str:
 
 def normalized(scheme: str, bucket: str, path: str) -> str:
     if not re.fullmatch(r"[\w.-]+", bucket):  # The path is not shown, since it may hold a secret.
-        raise ValueError("A path of S3 is s3a://BUCKET/KEY. Give credentials as fs.s3a.access.key and fs.s3a.secret.key")
+        raise ValueError(
+            "A path of S3 is s3a://BUCKET/KEY. Give credentials as fs.s3a.access.key and fs.s3a.secret.key"
+        )
     return f"{scheme.lower()}://{bucket}/{os.path.normpath('/' + path).lstrip('/')}"
 
 

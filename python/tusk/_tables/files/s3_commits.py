@@ -7,7 +7,16 @@ from collections.abc import Callable
 from functools import partial
 
 from tusk._tables.errors import analysis_error, error
-from tusk._tables.files import commits, deletions, overlap, partition_names, pending_commits, s3_manifests, s3_tree, staging
+from tusk._tables.files import (
+    commits,
+    deletions,
+    overlap,
+    partition_names,
+    pending_commits,
+    s3_manifests,
+    s3_tree,
+    staging,
+)
 from tusk._tables.files import file_systems as fs
 from tusk._tables.files.commits import Change
 from tusk._tables.files.deletions import Doomed
