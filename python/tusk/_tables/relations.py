@@ -233,7 +233,7 @@ class RelationPlanner:
         return P.distinct(resolver, frame, keys)
 
     def _with_watermark(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
-        (time,) = self._fields(resolver, [message.event_time])
+        time = resolver.resolve(tree.Name(column_name(message.event_time)))
         return event_times.with_watermark(frame, time, message.delay_threshold)
 
     def _collect_metrics(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
