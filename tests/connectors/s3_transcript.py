@@ -16,7 +16,13 @@ from servers.base import CACHE
 from servers.s3 import S3
 
 TRANSCRIPT = Path(__file__).with_suffix(".txt")
-_FILES = {"in/a": "one\n", "in/b c+한%20": "two two\n", "in/sub/big": "x" * 1500, "in/_hidden": "", "other/a": "longer\n"}
+_FILES = {
+    "in/a": "one\n",
+    "in/b c+한%20": "two two\n",
+    "in/sub/big": "x" * 1500,
+    "in/_hidden": "",
+    "other/a": "longer\n",
+}
 _STOCK_SETTINGS = {
     "mapreduce.client.completion.pollinterval": "50",
     "mapreduce.client.progressmonitor.pollinterval": "50",

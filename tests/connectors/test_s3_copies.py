@@ -186,7 +186,13 @@ class Rdds(WithFolders):
 
     def test_saved_text_is_read_again(self):
         lines = self.sc.parallelize(["한글"], 2)
-        for codec, ending in {"": "", "Gzip": ".gz", "BZip2": ".bz2", "Default": ".deflate", "ZStandard": ".zst"}.items():
+        for codec, ending in {
+            "": "",
+            "Gzip": ".gz",
+            "BZip2": ".bz2",
+            "Default": ".deflate",
+            "ZStandard": ".zst",
+        }.items():
             self.s3 += codec
             lines.saveAsTextFile(self.s3, codec and f"{CODECS}{codec}Codec")
             self.assertEqual(self.names(), ["_SUCCESS", f"part-00000{ending}", f"part-00001{ending}"])

@@ -30,7 +30,5 @@ def main(words: list[str]) -> NoReturn:
         sys.exit(f"{words[0]}: {NEEDS_PACKAGES} {problem}")
     signal.signal(signal.SIGINT, signal.SIG_DFL)  # A copy may be killed at any time.
     sys.modules["numpy"] = None  # type: ignore[assignment]  # Arrow loads faster without it.
-    # As in Hadoop, uploads carry no extra checksums, which cost some servers as much time as the rest.
-    os.environ.setdefault("AWS_REQUEST_CHECKSUM_CALCULATION", "when_required")
     code = run(words, json.loads(os.environ.pop(_SETTINGS_VARIABLE)))
     os._exit(code)  # The AWS SDK would wait for the requests of aborted uploads.
