@@ -89,6 +89,21 @@ class Commands(WithFolders):
             self.assertIn(expected, done.stdout + done.stderr)
             self.assertNotIn(SECRET_KEY, done.stdout + done.stderr)
 
+    def test_java_copies_without_s3_or_with_its_own_connector(self):
+        for folder in "bin", "share/hadoop/common", "share/hadoop/tools/lib":
+            (self.local / folder).mkdir(parents=True)
+        (self.local / "bin/java").symlink_to("/bin/echo")
+        variables = {"JAVA_HOME": self.local, "HADOOP_HOME": self.local, "PYSPARK_PYTHON": "echo"}
+
+        def uses_java(*words):
+            return "tools.DistCp" in self.hadoop("distcp", *words, variables=variables).stdout
+
+        self.assertTrue(uses_java("/a", "/b"))
+        self.assertFalse(uses_java("/a", self.s3))
+        (self.local / "share/hadoop/tools/lib/hadoop-aws.jar").touch()
+        self.assertTrue(uses_java("/a", self.s3))
+        self.assertFalse(uses_java(f"-Dfs.s3a.secret.key={SECRET_KEY}", "/a", self.s3))
+
     def test_missing_packages_end_with_the_command_that_installs_them(self):
         python = self.local / "python"
         python.write_text(f'#!/bin/sh\nexec "{sys.executable}" -S "$@"\n')
