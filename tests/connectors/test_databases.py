@@ -1,0 +1,146 @@
+"""Reads and writes by JDBC URLs. The deep check adds MariaDB."""
+
+import datetime
+import os
+import subprocess
+import unittest
+from pathlib import Path
+from unittest import mock
+
+import database_types
+from database_cases import Cases, ServerCases, in_tasks, rows_of, spark
+from pyspark.errors import IllegalArgumentException
+from servers.mysql import MariaDb, MySql
+from servers.postgres import Postgres
+from servers.sqlite import Sqlite
+
+from tusk._jdbc import postgres, postgres_login, postgres_types
+from tusk._jdbc.database import parse_url
+
+
+class UrlTest(unittest.TestCase):
+    def login(self, url, **options):
+        return postgres_login.connection_string(parse_url({"url": url, **options}, datetime.timezone.utc), 1)
+
+    def test_urls_as_people_write_them(self):
+        for url, expected in {
+            "jdbc:postgresql:shop": "host='localhost' port='5432' dbname='shop'",
+            "jdbc:postgresql://[::1]:7/a%20b?ssl=true": "host='::1' port='7' dbname='a b' sslmode='verify-full'",
+            "jdbc:postgresql://h/?user=u&password=a%27b+c;d": r"user='u' password='a\'b c;d' host='h'",
+            "jdbc:postgresql://u:p@/x@h/d": "user='u' password='p@/x' host='h'",
+            "jdbc:redshift://h/dev;UID=u;PWD=p": "user='u' password='p' host='h' port='5439' dbname='dev'",
+        }.items():
+            self.assertIn(expected, self.login(url))
+
+    def test_a_bad_url_is_not_quoted(self):
+        urls = ("postgresql://u:secret@h", "jdbc:oracle:thin:u/secret@h", "jdbc:mysql://h/d&password=secret")
+        for url in (*urls, "jdbc:postgresql://u:secret?@h/d", "jdbc:redshift:iam://secret", "jdbc:mysql://a,b/secret"):
+            with self.assertRaises((IllegalArgumentException, NotImplementedError)) as raised:
+                self.login(url)
+            self.assertNotIn("secret", str(raised.exception))
+
+
+class PostgresTest(ServerCases, unittest.TestCase):
+    SERVER = Postgres
+    PASSWORD_CLAUSE = "PASSWORD"
+    SHORT_TIMEOUT = 1
+
+    def test_copy_insert_and_tasks_write_the_same(self):
+        values = [*database_types.VALUES, *database_types.POSTGRES_VALUES, "array(x'00')", "1e20BD", "1.10"]
+        df = spark.range(3).selectExpr(*(f"if(id = 1, null, {value}) c{at}" for at, value in enumerate(values)))
+        df = df.select([field.name for field in df.schema if postgres_types.copied_as(field.dataType)]).offset(1)
+        self.write(df)
+        with mock.patch.object(postgres_types, "copied_as"):
+            self.write(df, "append")
+        with in_tasks():
+            self.write(df, "append")
+        self.assertEqual(self.sql("SELECT count(*) FROM t GROUP BY t::text"), [(3,), (3,)])
+        self.assertEqual(self.read().distinct().count(), 2)
+
+    def test_a_read_only_session_knows_the_types_of_a_query(self):
+        query = "SELECT 1.5::numeric(7,3) m, 12345::numeric(3,-2) k, 'NaN'::float8 x"
+        df = self.read(dbtable="", query=query, options="-c default_transaction_read_only=on")
+        self.assertEqual(df.dtypes[:2], [("m", "decimal(7,3)"), ("k", "decimal(5,0)")])
+        self.assertEqual(rows_of(df.where("x > 1").drop("x")), [(1.5, 12300)])
+
+    def test_schemas_views_and_types_of_ones_own(self):
+        self.sql("CREATE SCHEMA s; CREATE TYPE s.e AS ENUM ('a'); CREATE TABLE s.t (e s.e, u uuid PRIMARY KEY)")
+        self.sql("CREATE VIEW s.v AS TABLE s.t; CREATE TABLE s.child (u uuid REFERENCES s.t)")
+        rows = spark.sql("SELECT 'a' e, uuid() u")
+        with self.fails("view s.v depends.*truncate"):
+            self.write(rows, "overwrite", dbtable="s.t")
+        with in_tasks():
+            self.write(rows, "overwrite", currentSchema="s", truncate=True, cascadeTruncate=True)
+        self.write(spark.sql("SELECT uuid() u"), "append", dbtable="S.V")
+        self.assertEqual(self.sql("SELECT e FROM s.v ORDER BY e"), [("a",), (None,)])
+
+    def test_a_lost_commit_is_told_from_a_lost_reply(self):
+        execute = postgres.Postgres.execute
+
+        def losing(prefix):
+            replaced = {"COMMIT": f"{prefix}SELECT pg_terminate_backend(pg_backend_pid())"}
+            return mock.patch.object(postgres.Postgres, "execute", lambda c, text: execute(c, replaced.get(text, text)))
+
+        with losing("COMMIT; "):
+            self.write(spark.range(2), "append")
+        with losing(""), self.fails("t is unchanged"):
+            self.write(spark.range(3), "append")
+        self.assertEqual(self.ids(), [0, 1])
+
+    def test_redshifts_statements_are_valid_for_postgres(self):
+        url = self.server.url.replace("postgresql", "redshift")
+        rows = spark.range(1001).selectExpr("id", "'it''s' s", "1.5 m", "timestamp_seconds(id) t")
+        for truncate in (False, True):
+            self.write(rows, "overwrite", url=url, truncate=truncate)
+        self.assertCountEqual(self.read(url=url).collect(), rows.collect())
+
+
+class MySqlTest(ServerCases, unittest.TestCase):
+    SERVER = MySql
+    PASSWORD_CLAUSE = "IDENTIFIED BY"
+    SHORT_TIMEOUT = 1000
+
+    def test_zero_dates_and_nan(self):
+        self.sql("SET sql_mode = ''; CREATE TABLE t (d datetime, nan double); INSERT INTO t VALUES (0, 1)")
+        with self.fails("zeroDateTimeBehavior"):
+            self.read().collect()
+        self.assertEqual(rows_of(self.read(zeroDateTimeBehavior="convertToNull").where("d IS NULL")), [(None, 1)])
+        with self.fails("cannot store NaN"):
+            self.write(spark.sql("SELECT double('NaN') nan"), "append")
+
+    def test_strings_survive_other_modes_of_the_server(self):
+        url = self.server.url.replace("mysql", "mariadb") + "?sessionVariables=sql_mode='ANSI,NO_BACKSLASH_ESCAPES'"
+        self.write(spark.createDataFrame([("\\'\0",)]), url=url)
+        self.assertEqual(rows_of(self.read(url=url)), [("\\'\0",)])
+
+    def test_an_engine_without_transactions_is_named(self):
+        self.sql("CREATE TABLE t (id tinyint) ENGINE=MyISAM")
+        with self.fails("Out of range.*MyISAM.*partial"):
+            self.write(spark.range(200), "append", sessionVariables="sql_mode=''")
+
+
+@unittest.skipUnless(os.environ.get("TUSK_DEEP"), "only in the deep check")
+class MariaDbTest(MySqlTest):
+    SERVER = MariaDb
+
+    @classmethod
+    def setUpClass(cls):
+        subprocess.run([Path(__file__).parents[1] / "compat/install.sh", "mariadb"], check=True)
+        super().setUpClass()
+
+
+class SqliteTest(Cases, unittest.TestCase):
+    SERVER = Sqlite
+
+    def test_a_column_may_mix_types(self):
+        self.sql("CREATE TABLE t (m numeric(5,2), d date, n integer, s)")
+        self.sql("INSERT INTO t VALUES (1, '2020-03-01', 1, NULL), (0.995, 1583064000000, 1.5, 'x')")
+        day = datetime.date(2020, 3, 1)
+        self.assertEqual(rows_of(self.read().drop("n")), [(1, day, "x"), (1, day, None)])
+        with self.fails("n cannot be read as int"):
+            self.read().collect()
+        self.assertEqual(rows_of(self.read(customSchema="n double").select("n")), [(1,), (1.5,)])
+
+
+if __name__ == "__main__":
+    unittest.main()
