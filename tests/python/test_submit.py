@@ -37,7 +37,7 @@ WITH_FILES = """
             print(not problem())
         except PySparkRuntimeError as error:
             print(bool(problem()) and problem() in str(error))
-    for use in (Word2Vec, lambda: spark.readStream):
+    for use in (Word2Vec, lambda: spark.udtf):
         try:
             use()
         except NotImplementedError as error:
@@ -180,6 +180,12 @@ class Submit(WithFolder):
     def test_a_time_limit_with_a_unit_is_refused(self):
         options = "--conf", "spark.hadoop.mapreduce.task.timeout=10m"
         self.expect(self.submit(STUCK, *options), 1, complaint='mapreduce.task.timeout = "10m"')
+
+    def test_the_jars_of_connectors_are_accepted_and_others_named(self):
+        packages = "org.apache.spark:spark-sql-kafka-0-10_2.12:3.5.0,org.apache.hadoop:hadoop-aws:3.3.4"
+        options = "--packages", packages, "--driver-class-path", "/a b/postgresql-42.7.3.jar:mysql-connector-j.jar"
+        self.expect(self.submit("print(1)", *options), 0, "1\n")
+        self.expect(self.submit("print(1)", *options, "--jars", "ojdbc8.jar"), 1, complaint="(ojdbc8.jar)")
 
     def stuck(self):
         os.mkdir(f"{self.folder}/pids")

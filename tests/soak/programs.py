@@ -108,6 +108,20 @@ def fit_twice(folder, algorithm):
         print(sum(at * (each[0] if output == "probability" else each) for at, each in enumerate(found)))
 
 
+def stream_counts(folder):
+    """Counts the distinct numbers of each window. The files are large enough to be read on the workers."""
+    from pyspark.sql import SparkSession
+    from pyspark.sql.functions import timestamp_seconds, window
+
+    spark = SparkSession(context())
+    lines = spark.readStream.option("maxFilesPerTrigger", 1).csv(f"{folder}/in", "second long, filler string")
+    events = lines.select(timestamp_seconds("second").alias("time")).withWatermark("time", "0 seconds")
+    counts = events.dropDuplicates().groupBy(window("time", "1000 seconds")).count()
+    writer = counts.writeStream.trigger(availableNow=True)
+    writer.start(f"{folder}/out", checkpointLocation=f"{folder}/checkpoint").awaitTermination()
+    print(*(row["count"] for row in spark.read.parquet(f"{folder}/out").collect()))
+
+
 def count_versions(path):
     """Each line names its file's version. A job may fail because the file is replaced, but must not see two."""
     from pyspark.sql import SparkSession

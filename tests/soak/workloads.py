@@ -145,6 +145,24 @@ def fit_a_model(user, folder, draw):
     assert math.isclose(found, expected, rel_tol=1e-6), f"{algorithm} predicts {found} instead of {expected}"
 
 
+def stream_files(user, folder, draw):
+    """The files overlap, and windows span them. The second run goes on from wherever the first has ended."""
+    user.dfs("-mkdir", f"{folder}/in")
+
+    def add_file(start):
+        lines = (b"%d,%05000d\n" % (second, 0) for second in range(start, start + 1800))
+        user.dfs("-put", "-", f"{folder}/in/{start}", data=b"".join(lines))
+
+    add_file(1000)
+    add_file(2500)
+    try:
+        user.submit("stream_counts", folder)
+    finally:
+        add_file(4000)
+        counts = list(map(int, user.submit("stream_counts", folder)))
+        assert counts == [1000] * 4, f"the windows have {counts} rows"
+
+
 def hive_partitions(user, folder, draw):
     numbers = [draw.randrange(1000) for _ in range(10_000)]
     user.dfs("-put", "-", f"{folder}/in", data="\n".join(map(str, numbers)).encode())
@@ -156,4 +174,4 @@ def hive_partitions(user, folder, draw):
 
 ALL = [put_and_read, read_while_replaced, query_while_replaced, count_words, deal_out_keys, overwrite_a_table]
 ALL += [order_and_chance, cached_arrays, native_rdd, log_through_libhdfs, hive_partitions, query_a_cached_table]
-ALL += [fit_a_model]
+ALL += [fit_a_model, stream_files]
