@@ -22,6 +22,11 @@ from servers.kafka import Kafka
 from tusk._kafka.transactions import TransactionalSender
 from tusk._tables.files import file_systems
 
+# On a busy machine, the broker takes minutes to restart.
+TIMEOUTS = [
+    f"kafka.{name}.ms" for name in ("default.api.timeout", "max.block", "delivery.timeout", "transaction.timeout")
+]
+TIMEOUTS.append("kafkaConsumer.pollTimeoutMs")
 SINKS = ("kafka", "parquet")
 STEPS = [(file_systems, "rename"), *((TransactionalSender, name) for name in ("begin", "send", "_flush", "commit"))]
 
@@ -32,7 +37,7 @@ class Trial(collections.namedtuple("Trial", "broker topic sink step")):
         return f"{self.topic}-{self.sink}-{self.step}"
 
     def start(self, transform=F.col):
-        servers = {"kafka.bootstrap.servers": self.broker}
+        servers = {"kafka.bootstrap.servers": self.broker, **dict.fromkeys(TIMEOUTS, 600_000)}
         options = dict(subscribe=self.topic, startingOffsets="earliest", maxOffsetsPerTrigger=2)
         rows = spark.readStream.load(format="kafka", **servers, **options).select(transform("value").alias("value"))
         target = dict(servers, topic=self.output) if self.sink == "kafka" else dict(path=self.output)
@@ -96,7 +101,7 @@ class FaultCase(KafkaCase):
     def assert_each_row_once(self):
         self.kafka.produce(self.topic, "z")
         trials = self.run_trials()
-        print(len(trials), "trials")
+        print(len(trials), "trials", flush=True)
         for trial in trials:
             self.target = trial.output
             if trial.sink == "kafka":

@@ -9,7 +9,7 @@ from unittest import mock
 from pyspark.sql import functions as F  # It puts confluent_kafka on the path.
 
 # isort: split
-from confluent_kafka import Producer, TopicPartition
+from confluent_kafka import KafkaError, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import NewPartitions
 from kafka_case import KafkaCase, eventually, spark, texts
 from servers.kafka import Kafka
@@ -258,6 +258,13 @@ class Writes(KafkaCase):
                 self.copy()
             self.copy()
         self.assert_written("ab")
+
+    def test_one_timeout_does_not_end_transactions(self):
+        self.fill("a")
+        answers = [KafkaException(KafkaError(KafkaError._TIMED_OUT)), None]
+        with mock.patch("tusk._kafka.transactions.committed_batch", side_effect=answers), self.warnings() as printed:
+            self.copy()
+        self.assertNotIn("at least once", printed.getvalue())
 
     def test_a_fenced_sender_is_replaced(self):
         self.fill("a")

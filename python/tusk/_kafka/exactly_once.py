@@ -36,11 +36,10 @@ _FENCED = (
     KafkaError.PRODUCER_FENCED,
     KafkaError.UNKNOWN_PRODUCER_ID,
 )
-_UNAVAILABLE = (
-    *TIMEOUTS,
+_UNANSWERED = (*TIMEOUTS, KafkaError.COORDINATOR_NOT_AVAILABLE)
+_DENIED = (
     KafkaError._UNSUPPORTED_FEATURE,
     KafkaError.CLUSTER_AUTHORIZATION_FAILED,
-    KafkaError.COORDINATOR_NOT_AVAILABLE,
     KafkaError.GROUP_AUTHORIZATION_FAILED,
     KafkaError.TOPIC_AUTHORIZATION_FAILED,
     KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
@@ -102,6 +101,7 @@ class ExactlyOnceWriter:
             self._sender.begin(batch_id, output)
         elif not self._begin_with_new_sender(batch_id, output, seconds):
             return
+        assert self._sender
         last = self._sender.send(output)
         sent = _LastSent(batch_id, last.topic(), last.partition(), last.offset(), last.timestamp()[1])
         write_record(self._record, sent._asdict(), replace=True)
@@ -111,17 +111,21 @@ class ExactlyOnceWriter:
         """Returns False, and begins nothing, if Kafka already has the batch."""
         if reason := transactions.missing_brokers(self._admin):
             self._give_up_transactions(reason)
-        try:
-            sender = self._replace_sender(seconds)
-            if self._is_committed(batch_id):
-                return False
-            sender.begin(batch_id, output)
-        except KafkaException as why:
-            if why.args[0].code() in _UNAVAILABLE:
-                self._admin.call(self._admin.handle.list_topics, None)  # It raises if the whole cluster is down.
-                self._give_up_transactions(why.args[0].str())
-            raise
-        return True
+        for _ in range(2):  # One timeout may just mean that a broker was restarting.
+            try:
+                sender = self._replace_sender(seconds)
+                if self._is_committed(batch_id):
+                    return False
+                sender.begin(batch_id, output)
+                return True
+            except KafkaException as why:
+                error = why.args[0]
+                if error.code() in _DENIED:
+                    break
+                if error.code() not in _UNANSWERED:
+                    raise
+            self._admin.call(self._admin.handle.list_topics, None)  # It raises if the whole cluster is down.
+        self._give_up_transactions(error.str())
 
     def _give_up_transactions(self, reason: str) -> NoReturn:
         text = f"Kafka at {self._admin.servers} allows no transaction for {self._name} ({reason})"
