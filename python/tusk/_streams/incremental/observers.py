@@ -70,11 +70,10 @@ class Watermark(_Observer):
         self.watermark_ms = 0
 
     def _measure(self, batch: pa.RecordBatch) -> None:
-        millis = event_micros(batch[0]).drop_null().to_numpy() // MICROS_PER_MS
-        if len(millis):
-            latest = int(millis.max())
-            self._summaries.append((int(millis.min()), latest, millis.sum(dtype=float), len(millis)))
-            self.watermark_ms = max(self.watermark_ms, latest - self._delay_ms)
+        millis = event_micros(batch[0]).fill_null(0).to_numpy() // MICROS_PER_MS  # To Spark a null is the epoch.
+        latest = int(millis.max())
+        self._summaries.append((int(millis.min()), latest, millis.sum(dtype=float), len(millis)))
+        self.watermark_ms = max(self.watermark_ms, latest - self._delay_ms)
 
     def run(self, context: BatchContext) -> nodes.Node | None:
         self._summaries = []
