@@ -8,7 +8,7 @@ at_finish+=(release)
 
 # Starts a driver whose queries wait at their steps until `release`.
 hold() {
-  phase hold >hold.log &
+  { phase hold >hold.log || exit; } &
   holder=$!
   eventually 1500 is_held
   cat hold.log
