@@ -153,7 +153,8 @@ class _KafkaReader(StreamReader):
         if not (self._snapshot and self._snapshot.latest):
             return {}
         backlogs = self._backlogs()
-        figures = {"avg": sum(backlogs) / len(backlogs), "max": max(backlogs), "min": min(backlogs)}
+        average = math.floor(10 * sum(backlogs) / len(backlogs) + 0.5) / 10  # Spark rounds it to tenths.
+        figures = {"avg": average, "max": max(backlogs), "min": min(backlogs)}
         metrics = {f"{name}OffsetsBehindLatest": str(figure) for name, figure in figures.items()}
         return {"latestOffset": offsets.to_json(self._snapshot.latest), "metrics": metrics}
 
