@@ -46,12 +46,11 @@ def prepare_folders(copies: list[Copy], present: Mapping[str, Entry]) -> None:
     """Makes the missing folders, and clears the others of what killed commands have left."""
     missing = {copy.target for copy in copies if copy.source.is_folder and copy.target not in present}
     parents = {fs.parent(copy.target) for copy in copies}
-    # S3 needs a marker only for an empty folder.
-    overlap.for_each(fs.make_folders, missing - set(filter(fs.is_s3, parents)))
-    for folder in parents - missing:
-        if not fs.is_s3(folder):
-            with contextlib.suppress(PermissionError):
-                staging.remove_abandoned(folder)
+    implied = {folder for folder in parents if fs.is_s3(folder)}  # S3 needs a marker only for an empty folder.
+    overlap.for_each(fs.make_folders, missing - implied)
+    for folder in parents - missing - implied:
+        with contextlib.suppress(PermissionError):
+            staging.remove_abandoned(folder)
 
 
 @contextlib.contextmanager
