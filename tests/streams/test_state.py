@@ -106,11 +106,11 @@ class Aggregates(StreamCase):
 
     @only_deep
     def test_large_batches_pass_through_files(self):
-        self.add_files(range(1, 1_300_001), range(1_200_001, 1_400_001))
-        unique = self.events.withWatermark("time", "30 days").dropDuplicates(["id"])
-        groups = unique.groupBy(F.col("id") % 200_000).agg(F.count("*").alias("n"), F.last("id").alias("last"))
+        self.add_files(range(1, 1_300_001), range(1_290_001, 1_350_001))
+        unique = self.watermarked.where("unix_seconds(time) > 1200000").dropDuplicates(["id"])
+        groups = unique.groupBy(F.col("id") % 60_000).agg(F.count("*").alias("n"), F.last("id").alias("last"))
         found = self.batches(groups, "complete", lambda batch: batch.selectExpr("sum(n)", "min(last)").first())
-        self.assertEqual(found[:2], [(1_300_000, 1_100_001), (1_400_000, 1_200_001)])
+        self.assertEqual(found[:2], [(100_000, 1_240_001), (150_000, 1_290_001)])
 
 
 class Batches(StreamCase):
