@@ -7,8 +7,8 @@ from collections.abc import Iterator
 
 import pyarrow as pa
 import pyarrow.compute as pc
-import pymysql
-from pymysql.constants import ER, SERVER_STATUS
+import pymysql  # type: ignore[import-untyped]
+from pymysql.constants import ER, SERVER_STATUS  # type: ignore[import-untyped]
 from pyspark.sql import types as T
 
 from tusk._jdbc import literals, mysql_login, mysql_types

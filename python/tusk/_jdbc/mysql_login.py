@@ -6,7 +6,7 @@ import datetime as dt
 import ssl
 from typing import Any
 
-from pymysql.constants import CLIENT
+from pymysql.constants import CLIENT  # type: ignore[import-untyped]
 
 from tusk._jdbc.database import Database
 from tusk._tables.formats.options import Options, bad_option

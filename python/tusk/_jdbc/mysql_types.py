@@ -8,7 +8,7 @@ from typing import Any
 
 import pyarrow as pa
 import pyarrow.compute as pc
-from pymysql.constants import FIELD_TYPE, FLAG
+from pymysql.constants import FIELD_TYPE, FLAG  # type: ignore[import-untyped]
 
 from tusk._jdbc.schemas import UNSIGNED_LONG, Column, decimal_type
 from tusk._tables.formats import columns
