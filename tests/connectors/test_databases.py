@@ -57,6 +57,15 @@ class PostgresTest(ServerCases, unittest.TestCase):
         self.assertEqual(self.sql("SELECT count(*) FROM t GROUP BY t::text"), [(3,), (3,)])
         self.assertEqual(self.read().distinct().count(), 2)
 
+    def test_decimals_of_every_scale_and_length_arrive_exactly(self):
+        digits = spark.range(-37, 38).selectExpr("if(id < 0, -1 || repeat('0', -id), 0 || repeat('7', id)) n")
+        scales = [*range(9), 18, 37, 38]
+        df = digits.selectExpr("n", *(f"cast(n || 'E-{scale}' AS decimal(38,{scale})) c{scale}" for scale in scales))
+        self.write(df)
+        is_exact = " AND ".join(f"c{scale} * 1e{scale} = n::numeric" for scale in scales)
+        self.assertEqual(self.sql(f"SELECT count(*) FROM t WHERE {is_exact}"), [(75,)])
+        self.assertCountEqual(self.read().collect(), df.collect())
+
     def test_a_read_only_session_knows_the_types_of_a_query(self):
         query = "SELECT 1.5::numeric(7,3) m, 12345::numeric(3,-2) k, 'NaN'::float8 x"
         df = self.read(dbtable="", query=query, options="-c default_transaction_read_only=on")
