@@ -25,7 +25,7 @@ purchases = (
     .withColumn("day", F.to_date("time"))
 )
 
-trigger = {"processingTime": "10 seconds"} if "--follow" in sys.argv else {"availableNow": True}
+trigger: dict = {"processingTime": "10 seconds"} if "--follow" in sys.argv else {"availableNow": True}
 writer = purchases.writeStream.queryName("purchases").partitionBy("day").trigger(**trigger)
 query = writer.start("shop/purchases", format="parquet", checkpointLocation="shop/checkpoint")
 query.awaitTermination()
