@@ -19,6 +19,7 @@ from tusk._tables.formats.options import bad_option
 
 WAIT_STEP_SECONDS = 0.2
 _WARN_AFTER_SECONDS = 15
+_GRACE_SECONDS = 5  # Not every call of librdkafka keeps its timeout.
 _LOGIN_ERRORS = (KafkaError._AUTHENTICATION, KafkaError._SSL)
 # librdkafka prints fatal errors at any log level, although the caller gets them too.
 _NO_LOG = logging.Logger("librdkafka", logging.CRITICAL + 1)
@@ -83,6 +84,8 @@ class Client:
         if not self._has_connected and any(error.code() in _LOGIN_ERRORS for error in self._last_error):
             cure = "Check the options kafka.security.protocol, kafka.sasl.* and kafka.ssl.*."
             raise failure(f"The login to Kafka at {self.servers} has failed{self._detail()}. {cure}")
+        if seconds > self.timeout + _GRACE_SECONDS:
+            raise KafkaException(KafkaError(KafkaError._TIMED_OUT))
         if seconds > _WARN_AFTER_SECONDS and not self._has_warned:
             self._has_warned = True
             warn(f"still waiting for Kafka at {self.servers}{self._detail()}")

@@ -76,6 +76,8 @@ def connection_settings(options: Mapping[str, str]) -> Settings:
         "allow.auto.create.topics": False,
         "enable.metrics.push": False,
         "log_level": 0,
+        # With the default, a client never reaches a group's coordinator again once all brokers have been down.
+        "metadata.recovery.strategy": "none",
         "reconnect.backoff.max.ms": 1000,
         "socket.keepalive.enable": True,
         "socket.nagle.disable": True,

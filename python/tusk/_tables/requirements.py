@@ -27,7 +27,7 @@ PACKAGES = (
     "adbc-driver-postgresql>=1.8,<2",
     "pymysql>=1.2,<2",
     "cryptography>=38,<100",  # PyMySQL needs it to log in without TLS. Each release has a new first number.
-    "confluent-kafka>=2.6,<3",
+    "confluent-kafka>=2.11,<3",
 )
 # Tables work without these. Each is listed with what needs it.
 OPTIONAL = {
