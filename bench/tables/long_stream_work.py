@@ -6,6 +6,7 @@ from pathlib import Path
 
 from pyspark.sql import SparkSession
 from pyspark.sql import functions as F
+from pyspark.sql.streaming import StreamingQuery
 
 ROWS = 100
 KEYS = 10
@@ -14,21 +15,21 @@ WINDOW_SECONDS = 10  # Each batch fills one window.
 spark = SparkSession.builder.config("spark.sql.streaming.noDataMicroBatches.enabled", "false").getOrCreate()
 
 
-def start():
+def start() -> StreamingQuery:
     events = spark.readStream.load("in", "json", "second LONG, key INT", maxFilesPerTrigger=1, cleanSource="delete")
     timed = events.withColumn("time", F.timestamp_seconds("second")).withWatermark("time", "0 seconds")
     counts = timed.groupBy(F.window("time", f"{WINDOW_SECONDS} seconds"), "key").count()
     return counts.writeStream.start("out", "parquet", checkpointLocation="checkpoint", retention="5s")
 
 
-def feed(batch):
+def feed(batch: int) -> None:
     rows = ({"second": batch * WINDOW_SECONDS + n % WINDOW_SECONDS, "key": n % KEYS} for n in range(ROWS))
     hidden = Path("in/.next")
     hidden.write_text("\n".join(map(json.dumps, rows)))
     hidden.rename(f"in/{batch:09}.json")
 
 
-def main():
+def main() -> None:
     Path("in").mkdir()
     query = start()
     batches = 0

@@ -106,7 +106,7 @@ class Session:
             self.process.kill()
             self.process.wait()
 
-    def ask(self, query: Query) -> Answer:
+    def ask(self, query: dict[str, Any]) -> Answer:
         assert self.process.stdin and self.process.stdout
         with contextlib.suppress(BrokenPipeError):
             print(json.dumps(query), file=self.process.stdin, flush=True)

@@ -181,7 +181,7 @@ class Sinks(QueryTest):
         def by_sql(df, number):
             df.createOrReplaceTempView("updates")
             both.wait(PATIENCE)
-            self.record(df.sparkSession.sql("SELECT * FROM updates"), number)
+            self.record(df._jdf.sparkSession().sql("SELECT * FROM updates"), number)
 
         for query in [numbers(rows).writeStream.foreachBatch(by_sql).trigger(once=True).start() for rows in (1, 2)]:
             query.awaitTermination()

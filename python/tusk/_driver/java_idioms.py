@@ -87,7 +87,7 @@ class JavaName:
         if self._name == "org.apache.hadoop.fs.FileSystem.get":
             return FileSystem.get(self._context, *arguments)
         if self._name == "org.apache.hadoop.conf.Configuration" and not arguments:
-            return HadoopConfiguration(self._context._link)
+            return HadoopConfiguration(self._context._link, self._context._conf)
         method = self._name.removeprefix(_LOG4J)
         if method in ("LogManager.getLogger", "Logger.getLogger"):
             return Logger(self._context, str(*arguments))

@@ -47,7 +47,7 @@ class _Deliveries:
 
 
 def _header_pairs(headers: list[dict[str, Any]] | None) -> list[tuple[str, bytes | None]] | None:
-    return headers and [tuple(header.values()) for header in headers]
+    return [tuple(header.values()) for header in headers] if headers else None
 
 
 def _arguments(batch: pa.RecordBatch, topic: str) -> Iterator[tuple]:

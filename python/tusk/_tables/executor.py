@@ -12,7 +12,7 @@ import re
 import sys
 import threading
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Generator, Iterator, Sequence
 from typing import Any, Protocol
 
 import pyarrow as pa
@@ -237,7 +237,7 @@ class Executor:
         quiet: bool = False,
         streams: bool = False,
         drops_rows: bool = False,
-    ) -> Iterator[pa.RecordBatch]:
+    ) -> Generator[pa.RecordBatch, None, None]:
         """Gives at least one batch, unless it `drops_rows`. With `streams` they are not all held in memory."""
         self.prepare(node)
         target = SERIAL if quiet else self.target(node)

@@ -3,11 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from typing import Any
+from typing import Any, NoReturn
 
 from tusk._streams.interfaces import QueryContext, Sink
 from tusk._tables.analysis.frames import Frame
 from tusk._tables.bridges import rdd_of
+from tusk._tables.errors import refusal
+
+
+class _JavaDataFrame:
+    """Programs older than Spark 3.3 reach a batch's session by `batch._jdf.sparkSession()`."""
+
+    def __init__(self, spark: Any) -> None:
+        self.sparkSession = lambda: spark
+
+    def __getattr__(self, name: str) -> NoReturn:
+        raise refusal(f"The JVM behind a DataFrame (df._jdf.{name})")
 
 
 class ForeachBatchSink(Sink):
@@ -22,8 +33,10 @@ class ForeachBatchSink(Sink):
         return "ForeachBatchSink"
 
     def add_batch(self, batch_id: int, output: Frame) -> int:
+        batch = self._client.data_frame(output)
+        batch._jdf = _JavaDataFrame(batch.sparkSession)
         with self._catalog.keeping_own_views():
-            self._function(self._client.data_frame(output), batch_id)
+            self._function(batch, batch_id)
         return -1
 
 
