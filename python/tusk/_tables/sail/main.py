@@ -95,18 +95,7 @@ def _serve(answer: int) -> None:
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = free.getsockname()[1]
     threading.Thread(target=_announce, args=(answer, port), daemon=True).start()
-    _discard_traces(port)
     _native.main(["sail", "spark", "server", "--ip", "127.0.0.1", "--port", str(port)])
-
-
-def _discard_traces(port: int) -> None:
-    """Sail records traces anyway, with a buffer of megabytes for each thread, and frees them only by exporting them.
-
-    So it exports them to its own port, which has no such service.
-    """
-    os.environ["SAIL_TELEMETRY__EXPORT_TRACES"] = "true"
-    os.environ["SAIL_TELEMETRY__EXPORTER__OTLP__ENDPOINT"] = f"http://127.0.0.1:{port}"
-    os.environ["SAIL_TELEMETRY__TRACES_EXPORT_INTERVAL_SECS"] = "1"
 
 
 def _announce(answer: int, port: int) -> None:

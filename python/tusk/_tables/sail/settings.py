@@ -17,6 +17,12 @@ _SPILLING = {
     # A sort holds batches of each of its spill files while it merges them. Large ones leave nothing to other sorts.
     "SAIL_EXECUTION__BATCH_SIZE": "1024",
 }
+# Sail records traces anyway, with megabytes for each thread, and frees them only by exporting them.
+_DISCARDING_TRACES = {
+    "SAIL_TELEMETRY__EXPORT_TRACES": "true",
+    "SAIL_TELEMETRY__EXPORTER__OTLP__ENDPOINT": "http://127.0.0.1:0",  # Nobody can listen on this port.
+    "SAIL_TELEMETRY__TRACES_EXPORT_INTERVAL_SECS": "1",
+}
 
 
 def process_variables(folder: str, pool_bytes: int, environment: Mapping[str, str]) -> dict[str, str]:
@@ -39,6 +45,7 @@ def process_variables(folder: str, pool_bytes: int, environment: Mapping[str, st
         "SAIL_RUNTIME__MEMORY_POOL__FAIR__MAX_SIZE": str(pool_bytes),
         "SAIL_RUNTIME__TEMPORARY_FILES__PATHS": json.dumps([folder], ensure_ascii=False),
         "SAIL_RUNTIME__TEMPORARY_FILES__MAX_SIZE": str(1 << 50),  # The disk is the limit.
+        **_DISCARDING_TRACES,
         **task_limits.variables(folder, pool_bytes),
         **environment,
         "HADOOP_CONF_DIR": folder,
