@@ -87,14 +87,16 @@ class Tables(InFolder):
                 [each.name for each in fs.children(f"s3a://lake/formats/{format}")], ["_SUCCESS", "k=0", "k=1"]
             )
 
-    def test_save_modes_work_also_at_a_buckets_root(self):
+    def test_save_modes_work_at_a_buckets_root_but_never_empty_it(self):
         path = "s3a://other"
         numbers(2).write.json(path, "overwrite")
         self.assertRaisesRegex(AnalysisException, "PATH_ALREADY_EXISTS", numbers(9).write.json, path)
         numbers(9).write.json(path, "ignore")
         numbers(2, 3).write.json(path, "append")
-        spark.read.json(path).where("id > 0").write.json(path, "overwrite")
-        self.assertEqual(rows(spark.read.json(path)), [(1, 1), (2, 0)])
+        self.assertRaisesRegex(AnalysisException, "all objects of the bucket", numbers(9).write.json, path, "overwrite")
+        self.assertRaises(OSError, fs.delete, f"{path}/")
+        spark.sql(f"CREATE TEMPORARY VIEW whole USING json OPTIONS ('path' '{path}')")
+        self.assertEqual(rows(spark.table("whole")), [(0, 0), (1, 1), (2, 0)])
 
     @deep
     def test_many_small_objects_take_few_listings_and_are_fetched_side_by_side(self):

@@ -45,6 +45,7 @@ class Files(WithContext):
     def test_hadoops_file_system_lists_renames_and_deletes(self):
         Path = self.sc._jvm.org.apache.hadoop.fs.Path
         files = Path("file:///").getFileSystem(self.sc._jsc.hadoopConfiguration())
+        self.assertIsNone(self.sc._jvm.org.apache.hadoop.conf.Configuration().get("fs.s3a.endpoint"))
         old = Path(self.write("old/a b", "tea")).getParent()
         new = Path(self.folder, "new")
         self.assertTrue(files.rename(old, new))
@@ -72,7 +73,9 @@ class Files(WithContext):
         self.sc.addArchive(f"{self.folder}/tools.zip")
         ran = self.sc.range(1).map(lambda _: subprocess.getoutput(SparkFiles.get("tools.zip") + "/bin/tool"))
         self.assertEqual(ran.collect(), ["it ran"])
-        self.assertRaisesRegex(ValueError, "plain.*neither a zip nor a tar", self.sc.addArchive, self.write("plain", "x"))
+        self.assertRaisesRegex(
+            ValueError, "plain.*neither a zip nor a tar", self.sc.addArchive, self.write("plain", "x")
+        )
 
 
 class UnvalidatedOutput(WithContext):

@@ -11,6 +11,7 @@ import threading
 import time
 import unittest
 import urllib.request
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from pyspark.errors import AnalysisException, IllegalArgumentException, StreamingQueryException
@@ -177,15 +178,22 @@ class Sinks(QueryTest):
 
     def test_two_queries_may_give_their_batches_one_name(self):
         both = threading.Barrier(2)
+        spark.range(7).createOrReplaceTempView("updates")
+        wanted = spark.range(9).toDF("value")
 
         def by_sql(df, number):
             df.createOrReplaceTempView("updates")
             both.wait(PATIENCE)
-            self.record(df._jdf.sparkSession().sql("SELECT * FROM updates"), number)
+            with ThreadPoolExecutor() as pool:
+                found = pool.submit(df._jdf.sparkSession().sql, "SELECT * FROM updates").result()
+            found.join(wanted, "value").createOrReplaceTempView("joined")
+            self.record(spark.table("joined"), number)
+            self.assertTrue(df.sparkSession.catalog.dropTempView("joined"))
 
         for query in [numbers(rows).writeStream.foreachBatch(by_sql).trigger(once=True).start() for rows in (1, 2)]:
             query.awaitTermination()
         self.assertEqual(sorted(self.seen), [(0, [0]), (0, [0, 1])])
+        self.assertEqual(spark.table("updates").count(), 7)
 
 
 class Sources(QueryTest):

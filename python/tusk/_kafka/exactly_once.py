@@ -159,7 +159,7 @@ class ExactlyOnceWriter:
                 return True
         if committed is not None and committed >= batch_id:
             text = (
-                f"Kafka already has batch {committed} of this query, which is at batch {batch_id}. Another query uses "
+                f"Kafka already has batch {committed} of this query, whose next is {batch_id}. Another query uses "
                 f"this checkpoint, or it is an old copy: to send its rows again, delete the consumer group {self._name}."
             )
             raise failure(text, "CONCURRENT_STREAM_LOG_UPDATE")

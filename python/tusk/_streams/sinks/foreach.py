@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from collections import ChainMap
 from collections.abc import Callable, Iterator
 from typing import Any, NoReturn
 
 from tusk._streams.interfaces import QueryContext, Sink
+from tusk._streams.sinks.batch_session import BatchSession
 from tusk._tables.analysis.frames import Frame
 from tusk._tables.bridges import rdd_of
+from tusk._tables.catalog.catalog import View
 from tusk._tables.errors import refusal
 
 
@@ -26,7 +29,8 @@ class ForeachBatchSink(Sink):
 
     def __init__(self, function: Callable[[Any, int], Any], query: QueryContext) -> None:
         self._function = function
-        self._client = query.spark._tables
+        self._views: dict[str, View] = {}
+        self._client = BatchSession(query.spark._tables, self._views)
         self._catalog = query.session.catalog
 
     def describe(self) -> str:
@@ -35,7 +39,8 @@ class ForeachBatchSink(Sink):
     def add_batch(self, batch_id: int, output: Frame) -> int:
         batch = self._client.data_frame(output)
         batch._jdf = _JavaDataFrame(batch.sparkSession)
-        with self._catalog.keeping_own_views():
+        # The function may also ask the program's own session for a view of its batch.
+        with self._catalog.using_views(ChainMap(self._catalog.views, self._views)):
             self._function(batch, batch_id)
         return -1
 

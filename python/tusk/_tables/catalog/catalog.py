@@ -7,7 +7,7 @@ import dataclasses
 import re
 import threading
 import weakref
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, MutableMapping, Sequence
 from functools import partial
 from typing import Any
 
@@ -126,7 +126,7 @@ class Catalog:
     def __init__(self, session: Any) -> None:
         self.session = session
         self.current = "default"
-        self.views: dict[str, View] = {}
+        self._views: dict[str, View] = {}
         self._stored: dict[Parts, tuple[tuple, View]] = {}  # With all that the view was planned from.
         self._thread = threading.local()
 
@@ -144,20 +144,18 @@ class Catalog:
         return vars(self._thread).setdefault("views", [])
 
     @property
-    def _own_views(self) -> dict[str, View]:
-        return getattr(self._thread, "own_views", {})
+    def views(self) -> MutableMapping[str, View]:
+        return getattr(self._thread, "temporary_views", self._views)
 
     @contextlib.contextmanager
-    def keeping_own_views(self) -> Iterator[None]:
-        """Within it, the temporary views that this thread makes are not replaced for it by those of other threads.
-
-        Spark gives each streaming query a session of its own, so programs use one name for the batches of several.
-        """
-        self._thread.own_views = {}
+    def using_views(self, views: MutableMapping[str, View]) -> Iterator[None]:
+        """Within it, these are the calling thread's temporary views."""
+        before = self.views
+        self._thread.temporary_views = views
         try:
             yield
         finally:
-            del self._thread.own_views
+            self._thread.temporary_views = before
 
     def database_name(self, parts: Parts) -> str:
         if len(parts) == 2 and parts[0].lower() == CATALOG:
@@ -184,14 +182,12 @@ class Catalog:
         """Returns the table or view that keeps a new one from taking its name."""
         return self.find(table.parts)
 
-    def views_for(self, parts: Parts) -> dict[str, View]:
+    def views_for(self, parts: Parts) -> MutableMapping[str, View]:
         """Returns the temporary views among which this name would be."""
         return self.views if len(parts) == 1 else self.global_views if parts[0].lower() == GLOBAL else {}
 
     def temporary(self, parts: Parts) -> View | None:
-        key = self.session.settings.fold(parts[-1])
-        own = self._own_views.get(key) if len(parts) == 1 else None
-        return own or self.views_for(parts).get(key)
+        return self.views_for(parts).get(self.session.settings.fold(parts[-1]))
 
     def table(self, parts: Parts, operation: str) -> Table:
         """Views are errors here."""
@@ -366,15 +362,11 @@ class Catalog:
             del views[key]
             views.update({key: old} if old else {})
             raise
-        if not is_global:
-            self._own_views[key] = view
         if old and old.frame and old.frame.node is not frame.node:
             self.session.caches.drop(old.frame)
 
     def drop_view(self, parts: Parts) -> bool:
-        key = self.session.settings.fold(parts[-1])
-        own = self._own_views.pop(key, None) if len(parts) == 1 else None
-        view = self.views_for(parts).pop(key, own)
+        view = self.views_for(parts).pop(self.session.settings.fold(parts[-1]), None)
         if view and view.frame:
             self.session.caches.drop(view.frame)
         return view is not None

@@ -11,6 +11,7 @@ from tusk._tables.catalog.catalog import Catalog
 from tusk._tables.errors import error, quoted, refusal
 from tusk._tables.plan import data_types as D
 from tusk._tables.syntax.query_parser import QueryParser
+from tusk._tables.syntax.tokens import string_value
 from tusk.conf import SECRET_NAME
 
 
@@ -46,7 +47,8 @@ class ClauseParser(QueryParser):
         return self.session.plan_query(query, self.arguments)
 
     def key(self) -> str:
-        return self.string() if self.peek().kind == "string" else ".".join(self.dotted_name())
+        """It is a single string, as its value may follow without an equals sign."""
+        return string_value(self.next().text) if self.peek().kind == "string" else ".".join(self.dotted_name())
 
     def properties(self) -> dict[str, str]:
         def pair() -> tuple[str, str]:

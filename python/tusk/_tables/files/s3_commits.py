@@ -49,6 +49,9 @@ class S3Write:
             raise commits.already_exists(target)
         if self._existed and (found := fs.status(target)) and not found.is_folder:
             raise analysis_error("PATH_ALREADY_EXISTS", f"{target} is a single object, not a folder. Delete it first.")
+        if self._existed and change.deletion.everything and fs.parent(target) == target and fs.children(target):
+            text = f"Overwriting {target} would delete all objects of the bucket. Write to a folder in it."
+            raise analysis_error("UNSUPPORTED_OVERWRITE.PATH", text)
         self.staging = below(target, staging.new_name())
         self.leftovers: list[str] = []  # After a kill, the staging folder may hold committed rows.
         self._is_staged = False
