@@ -60,6 +60,7 @@ class Messages(unittest.TestCase):
         rows = [row for each in intact for row in [(True, each), (False, damaged(chance, each)), (False, None)]]
         value = avro.from_avro("message", json.dumps(SCHEMA), {"mode": "PERMISSIVE"})
         frame = spark.createDataFrame(rows, "is_intact boolean, message binary").withColumn("value", value)
+        frame = frame.localCheckpoint()  # Otherwise only the intact messages would be decoded below.
         frame.toArrow().validate(full=True)
         again = avro.to_avro(F.when(frame.is_intact, frame.value), json.dumps(SCHEMA))
         self.assertCountEqual([row[0] for row in frame.select(again).collect() if row[0]], intact, f"seed {SEED}")
