@@ -6,7 +6,7 @@ from functools import cached_property
 from typing import Any, ClassVar, NoReturn
 
 from tusk._row import Row
-from tusk._tables.settings import default_of
+from tusk._tables.settings import default_of, values_in_force
 from tusk.conf import SparkConf
 from tusk.context import SparkContext
 from tusk.errors import PySparkRuntimeError, needs_spark
@@ -71,13 +71,16 @@ class RuntimeConfig(SparkConf):
         return super().get(key, default_of(key) if given is None else given)
 
     def set(self, key: str, value: Any) -> SparkConf:
-        return super().set(key, _as_text(value))
+        super().set(key, _as_text(value))
+        values_in_force(self._values)[key] = _as_text(value)
+        return self
 
     def __repr__(self) -> str:
         return ""  # `set` returns this object, where PySpark's returns None, and a prompt shall show nothing for it.
 
     def unset(self, key: str) -> None:
         self._values.pop(key, None)
+        values_in_force(self._values).pop(key, None)
 
 
 class SparkSession:

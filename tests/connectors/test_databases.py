@@ -141,6 +141,11 @@ class MariaDbTest(MySqlTest):
 class SqliteTest(Cases, unittest.TestCase):
     SERVER = Sqlite
 
+    def test_a_write_of_many_chunks_keeps_all_rows(self):
+        with mock.patch("tusk._jdbc.staging._CHUNK_BYTES", 1):
+            self.write(spark.range(200_000), "overwrite")
+        self.assertEqual(self.ids(), list(range(200_000)))
+
     def test_a_column_may_mix_types(self):
         self.sql("CREATE TABLE t (m numeric(5,2), d date, n integer, s)")
         self.sql("INSERT INTO t VALUES (1, '2020-03-01', 1, NULL), (0.995, 1583064000000, 1.5, 'x')")

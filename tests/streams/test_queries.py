@@ -13,6 +13,7 @@ import unittest
 import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from unittest import mock
 
 from pyspark.errors import AnalysisException, IllegalArgumentException, StreamingQueryException
 from pyspark.sql import SparkSession
@@ -117,6 +118,15 @@ class Restarts(QueryTest):
         self.run_batch()
         self.assertEqual(self.seen, [(0, [0, 1, 2])])
 
+    def test_sails_process_is_replaced_after_many_queries(self):
+        server = spark._tables.tables.executor.server()
+        before = server._process.pid
+        with mock.patch("tusk._tables.sail.server.QUERIES_PER_PROCESS", 0):
+            self.run_batch()
+        self.run_batch()
+        self.assertNotEqual(server._process.pid, before)
+        self.assertEqual(self.seen, [(0, [0, 1, 2]), (1, [3, 4, 5])])
+
     def test_old_batches_are_forgotten(self):
         self.set("minBatchesToRetain", 2)
         for _ in range(4):
@@ -194,6 +204,26 @@ class Sinks(QueryTest):
             query.awaitTermination()
         self.assertEqual(sorted(self.seen), [(0, [0]), (0, [0, 1])])
         self.assertEqual(spark.table("updates").count(), 7)
+
+    def test_a_query_keeps_the_settings_that_it_started_with(self):
+        key, out = "spark.sql.sources.partitionOverwriteMode", f"file://{self.folder}/out"
+        was_reset = threading.Event()
+
+        def overwrite(df, number):
+            was_reset.wait(PATIENCE)
+            with ThreadPoolExecutor() as pool:
+                pool.submit(df.write.parquet, out, "overwrite", "value").result()
+            spark.conf.set("spark.sql.ansi.enabled", False)
+            self.assertIsNone(df.selectExpr("value / 0").first()[0])
+
+        self.addCleanup(spark.conf.unset, "spark.sql.ansi.enabled")
+        spark.sql("SELECT now() timestamp, 9 value").write.parquet(out, partitionBy="value")
+        spark.conf.set(key, "dynamic")
+        query = numbers().writeStream.foreachBatch(overwrite).trigger(once=True).start()
+        spark.conf.unset(key)
+        was_reset.set()
+        query.awaitTermination()
+        self.assertEqual(values(spark.read.parquet(out)), [0, 1, 2, 9])
 
 
 class Sources(QueryTest):

@@ -132,7 +132,8 @@ class Sqlite(Connection):
     def insert(self, table: Table, schema: T.StructType, rows: pa.RecordBatch) -> None:
         statement = f"INSERT INTO {table} ({self.quoted(*schema.names)}) VALUES ({','.join('?' * len(schema))})"
         parameters = [self._parameters(values, field.dataType) for values, field in zip(rows.columns, schema)]
-        self._call(self._driver.executemany, statement, zip(*parameters))
+        # Cursors share a cached statement. One that was dropped later would reset it in the middle of the next insert.
+        self._call(lambda: self._driver.executemany(statement, zip(*parameters)).close())
 
     def comment(self, table: Table, text: str) -> None:
         raise refusal("The option tableComment for SQLite")

@@ -29,6 +29,7 @@ Offset = Any  # A value that survives JSON unchanged. Progress reports show it. 
 class QueryContext(NamedTuple):
     spark: Any  # The program's SparkSession.
     session: Session
+    settings: dict[str, str]  # The session's, as they were at the start. They are in force in the query's thread.
     id: str  # It lasts as long as the checkpoint.
     run_id: str
     name: str | None

@@ -136,6 +136,7 @@ class StreamingQueryManager(streaming.StreamingQueryManager):
         query = QueryContext(
             spark=self._spark,
             session=self._session,
+            settings=self._session.settings.snapshot(),
             id=checkpoint.query_id,
             run_id=checkpoint.run_id,
             name=request.name,
@@ -158,6 +159,10 @@ class StreamingQueryManager(streaming.StreamingQueryManager):
     def _close(self) -> None:
         executions = [query._execution for query in self.active]
         for execution in executions:
+            name = execution.query.name or execution.query.id
+            print(
+                f"warning: the query {name} ends with the session: call awaitTermination() or stop()", file=sys.stderr
+            )
             execution.query.stopping.set()
             execution.batches.cancelled.set()
         for execution in executions:

@@ -36,6 +36,7 @@ class MicroBatches:
     def opened(self, fixes_end: bool) -> Iterator[None]:
         folder = self._checkpoint.uri
         with contextlib.ExitStack() as closing:
+            closing.enter_context(self._query.session.settings.using(self._query.settings))
             closing.callback(self._sink.close)
             closing.callback(self._plan.close)
             self._plan.open(f"{folder}/state", self._checkpoint.last_commit.state)
@@ -98,6 +99,7 @@ class MicroBatches:
             self._plan.clean_up()
             self._commit_sources()
         report.of_plan = self._plan.progress()
+        self._query.session.executor.recycle_servers()
 
     def _count(self, inputs: Sequence[Source | None], report: TriggerReport) -> None:
         for reader, rows, known, source in zip(self._readers, inputs, self._plan.input_rows, report.sources):

@@ -161,6 +161,10 @@ class Executor:
         for server in reversed(self._servers.values()):
             server.stop()
 
+    def recycle_servers(self) -> None:
+        for server in list(self._servers.values()):
+            server.recycle()
+
     def cancel_queries_of(self, thread: threading.Thread) -> None:
         for server in list(self._servers.values()):
             server.cancel_queries_of(thread)

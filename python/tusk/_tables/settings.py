@@ -99,6 +99,13 @@ _SPARK_RULES = {
     "spark.sql.mapKeyDedupPolicy": "EXCEPTION",
 }
 _in_other_dialect = contextvars.ContextVar("in_other_dialect", default=False)
+# In a streaming query's thread: the values of its session, and the query's copy of them.
+_copied: contextvars.ContextVar[tuple[Any, Any]] = contextvars.ContextVar("copied", default=(None, None))
+
+
+def values_in_force(of_session: dict[str, str]) -> dict[str, str]:
+    original, copy = _copied.get()
+    return copy if original is of_session else of_session
 
 
 def default_of(key: str) -> str | None:
@@ -114,8 +121,24 @@ class Settings(Mapping[str, str]):
     is_hive_session = False
 
     def __init__(self, conf: Any) -> None:
-        self._values = conf._values
+        self._of_session = conf._values
         self._defaults = {**DEFAULTS, "spark.sql.session.timeZone": str(default_of("spark.sql.session.timeZone"))}
+
+    @property
+    def _values(self) -> dict[str, str]:
+        return values_in_force(self._of_session)
+
+    def snapshot(self) -> dict[str, str]:
+        return dict(self._values)
+
+    @contextlib.contextmanager
+    def using(self, snapshot: dict[str, str]) -> Iterator[None]:
+        """Within it, the calling thread sees only its own changes to the snapshot."""
+        token = _copied.set((self._of_session, snapshot))
+        try:
+            yield
+        finally:
+            _copied.reset(token)
 
     def __getitem__(self, key: str) -> str:
         if key in HIVE_RULES and _in_other_dialect.get():

@@ -30,7 +30,7 @@ class ForeachBatchSink(Sink):
     def __init__(self, function: Callable[[Any, int], Any], query: QueryContext) -> None:
         self._function = function
         self._views: dict[str, View] = {}
-        self._client = BatchSession(query.spark._tables, self._views)
+        self._client = BatchSession(query.spark._tables, self._views, query.settings)
         self._catalog = query.session.catalog
 
     def describe(self) -> str:

@@ -99,6 +99,8 @@ class Bucket:
             self._client.delete_file(self._full(path))
 
     def delete(self, path: str, recursive: bool) -> None:
+        if not path.strip("/"):  # Arrow would delete all objects, and only then refuse.
+            raise os_error(errno.EPERM, f"The bucket {self._full(path)} cannot be deleted. Name a folder in it")
         _, is_folder, *_ = self.status(path)
         if not is_folder:
             self.delete_file(path)

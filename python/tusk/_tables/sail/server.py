@@ -36,6 +36,7 @@ if TYPE_CHECKING:
 
 STARTS = 3  # Another process may take the port that the server has chosen.
 STOP_SECONDS = 60  # The server deletes files before it ends.
+QUERIES_PER_PROCESS = 3000
 BRIEF_CALL_SECONDS = 5
 _CHANNEL_OPTIONS = (
     ("grpc.max_send_message_length", -1),
@@ -152,6 +153,7 @@ class Server:
                 self._prepare_workers(self._workers)
             self._synchronize(settings)
             query = self._begin(relation)
+            self._queries_run += 1
         yield from self._batches(*query)
 
     def release(self) -> None:
@@ -180,6 +182,12 @@ class Server:
                 self._start()
         finally:
             self._turn.release()
+
+    def recycle(self) -> None:
+        """Sail keeps some kilobytes of each query for good, so a process that has run many is replaced."""
+        holds_rows = self.coordinator and self.coordinator.caches.holds_rows()
+        if self._queries_run >= QUERIES_PER_PROCESS and not (self._workers or holds_rows):
+            self.release()
 
     def release_rivals(self) -> None:
         """A runner has room for one worker, of whichever SparkSession."""
@@ -284,6 +292,7 @@ class Server:
                 start_new_session=True,  # Sail would end at the Ctrl-C that is meant for one query.
             )
             self._port = ""
+            self._queries_run: int = 0
             for uri in self._uris:
                 self._order("+", uri)
 
