@@ -213,6 +213,8 @@ class Sinks(QueryTest):
             was_reset.wait(PATIENCE)
             with ThreadPoolExecutor() as pool:
                 pool.submit(df.write.parquet, out, "overwrite", "value").result()
+                hours = df.selectExpr("hour(timestamp)", "current_database()")
+                self.assertEqual(tuple(pool.submit(hours.first).result()), (0, "default"))
             spark.conf.set("spark.sql.ansi.enabled", False)
             self.assertIsNone(df.selectExpr("value / 0").first()[0])
 
@@ -221,6 +223,10 @@ class Sinks(QueryTest):
         spark.conf.set(key, "dynamic")
         query = numbers().writeStream.foreachBatch(overwrite).trigger(once=True).start()
         spark.conf.unset(key)
+        self.addCleanup(spark.sql, "SET TIME ZONE 'UTC'")
+        self.addCleanup(spark.sql, "USE default")
+        for statement in ("SET TIME ZONE 'Asia/Seoul'", "CREATE DATABASE other", "USE other"):
+            spark.sql(statement)
         was_reset.set()
         query.awaitTermination()
         self.assertEqual(values(spark.read.parquet(out)), [0, 1, 2, 9])

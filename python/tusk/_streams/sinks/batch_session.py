@@ -1,23 +1,22 @@
 """The SparkSession of the DataFrames that foreachBatch gets.
 
 Spark copies the session for each query, so programs give one name to the temporary views of several queries' batches.
-Here the copy has only its views and settings for itself.
+Here the copy has only its views, current database and settings for itself.
 """
 
 from __future__ import annotations
 
 import copy
-from collections import ChainMap
-from collections.abc import Callable, MutableMapping
+from collections.abc import Callable
 from typing import Any
 
-from tusk._tables.catalog.catalog import View
+from tusk._tables.catalog.catalog import Namespace
 from tusk._tables.connect_session import ConnectSession
 from tusk.sql import RuntimeConfig
 
 
 class BatchSession(ConnectSession):
-    def __init__(self, parent: ConnectSession, own_views: MutableMapping[str, View], settings: dict[str, str]) -> None:
+    def __init__(self, parent: ConnectSession, namespace: Namespace, settings: dict[str, str]) -> None:
         self.tables = parent.tables
         self.streams = parent.streams
         self._session_id = parent._session_id  # DataFrames of both may be joined.
@@ -25,15 +24,15 @@ class BatchSession(ConnectSession):
         self.owner._started = self.tables.context._link, self
         self.owner.conf = RuntimeConfig(loadDefaults=False)
         self.owner.conf._values = settings
-        self._views = ChainMap(own_views, self.tables.catalog.views)
-        client: Any = copy.copy(parent.client)
-        client.frame = self._isolated(client.frame)
-        client._execute = self._isolated(client._execute)
+        self._namespace = namespace
+        client = copy.copy(parent.client)
+        for method in ("frame", "config", "_execute", "_execute_and_fetch"):
+            setattr(client, method, self._isolated(getattr(client, method)))
         self._client = client
 
     def _isolated(self, method: Callable) -> Callable:
         def call(*args: Any, **kwargs: Any) -> Any:
-            with self.tables.catalog.using_views(self._views), self.tables.settings.using(self.conf._values):
+            with self.tables.catalog.using(self._namespace), self.tables.settings.using(self.conf._values):
                 return method(*args, **kwargs)
 
         return call

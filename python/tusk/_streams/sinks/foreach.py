@@ -10,7 +10,7 @@ from tusk._streams.interfaces import QueryContext, Sink
 from tusk._streams.sinks.batch_session import BatchSession
 from tusk._tables.analysis.frames import Frame
 from tusk._tables.bridges import rdd_of
-from tusk._tables.catalog.catalog import View
+from tusk._tables.catalog.catalog import Namespace, View
 from tusk._tables.errors import refusal
 
 
@@ -29,9 +29,12 @@ class ForeachBatchSink(Sink):
 
     def __init__(self, function: Callable[[Any, int], Any], query: QueryContext) -> None:
         self._function = function
-        self._views: dict[str, View] = {}
-        self._client = BatchSession(query.spark._tables, self._views, query.settings)
-        self._catalog = query.session.catalog
+        self._catalog = catalog = query.session.catalog
+        own_views: dict[str, View] = {}
+        of_batches = Namespace(catalog.current, ChainMap(own_views, catalog.views))
+        self._client = BatchSession(query.spark._tables, of_batches, query.settings)
+        # The function may also ask the program's own session for a view of its batch.
+        self._of_function = Namespace(catalog.current, ChainMap(catalog.views, own_views))
 
     def describe(self) -> str:
         return "ForeachBatchSink"
@@ -39,8 +42,7 @@ class ForeachBatchSink(Sink):
     def add_batch(self, batch_id: int, output: Frame) -> int:
         batch = self._client.data_frame(output)
         batch._jdf = _JavaDataFrame(batch.sparkSession)
-        # The function may also ask the program's own session for a view of its batch.
-        with self._catalog.using_views(ChainMap(self._catalog.views, self._views)):
+        with self._catalog.using(self._of_function):
             self._function(batch, batch_id)
         return -1
 

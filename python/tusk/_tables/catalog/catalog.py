@@ -122,11 +122,18 @@ class View:
     has_fresh_seeds: bool = False
 
 
+@dataclasses.dataclass
+class Namespace:
+    """Where a name without a database is looked up."""
+
+    database: str
+    views: MutableMapping[str, View]  # The temporary ones.
+
+
 class Catalog:
     def __init__(self, session: Any) -> None:
         self.session = session
-        self.current = "default"
-        self._views: dict[str, View] = {}
+        self._shared_namespace = Namespace("default", {})
         self._stored: dict[Parts, tuple[tuple, View]] = {}  # With all that the view was planned from.
         self._thread = threading.local()
 
@@ -144,18 +151,30 @@ class Catalog:
         return vars(self._thread).setdefault("views", [])
 
     @property
+    def _namespace(self) -> Namespace:
+        return getattr(self._thread, "namespace", self._shared_namespace)
+
+    @property
     def views(self) -> MutableMapping[str, View]:
-        return getattr(self._thread, "temporary_views", self._views)
+        return self._namespace.views
+
+    @property
+    def current(self) -> str:
+        return self._namespace.database
+
+    @current.setter
+    def current(self, database: str) -> None:
+        self._namespace.database = database
 
     @contextlib.contextmanager
-    def using_views(self, views: MutableMapping[str, View]) -> Iterator[None]:
-        """Within it, these are the calling thread's temporary views."""
-        before = self.views
-        self._thread.temporary_views = views
+    def using(self, namespace: Namespace) -> Iterator[None]:
+        """Within it, the calling thread looks names up there."""
+        before = self._namespace
+        self._thread.namespace = namespace
         try:
             yield
         finally:
-            self._thread.temporary_views = before
+            self._thread.namespace = before
 
     def database_name(self, parts: Parts) -> str:
         if len(parts) == 2 and parts[0].lower() == CATALOG:
