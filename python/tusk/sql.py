@@ -66,21 +66,26 @@ class Builder:
 class RuntimeConfig(SparkConf):
     """spark.conf: a copy of the context's settings, in which programs set keys of Spark SQL."""
 
+    @property
+    def _values(self) -> dict[str, str]:
+        return values_in_force(self._of_session)
+
+    @_values.setter
+    def _values(self, values: dict[str, str]) -> None:
+        self._of_session = values
+
     def get(self, key: str, defaultValue: str | None = None, *, default: str | None = None) -> Any:
         given = default if defaultValue is None else defaultValue
         return super().get(key, default_of(key) if given is None else given)
 
     def set(self, key: str, value: Any) -> SparkConf:
-        super().set(key, _as_text(value))
-        values_in_force(self._values)[key] = _as_text(value)
-        return self
+        return super().set(key, _as_text(value))
 
     def __repr__(self) -> str:
         return ""  # `set` returns this object, where PySpark's returns None, and a prompt shall show nothing for it.
 
     def unset(self, key: str) -> None:
         self._values.pop(key, None)
-        values_in_force(self._values).pop(key, None)
 
 
 class SparkSession:

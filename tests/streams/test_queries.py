@@ -197,7 +197,8 @@ class Sinks(QueryTest):
             with ThreadPoolExecutor() as pool:
                 found = pool.submit(df._jdf.sparkSession().sql, "SELECT * FROM updates").result()
             found.join(wanted, "value").createOrReplaceTempView("joined")
-            self.record(spark.table("joined"), number)
+            self.record(df.sparkSession.table("joined"), number)
+            self.assertFalse(spark.catalog.tableExists("joined"))
             self.assertTrue(df.sparkSession.catalog.dropTempView("joined"))
 
         for query in [numbers(rows).writeStream.foreachBatch(by_sql).trigger(once=True).start() for rows in (1, 2)]:
@@ -205,7 +206,7 @@ class Sinks(QueryTest):
         self.assertEqual(sorted(self.seen), [(0, [0]), (0, [0, 1])])
         self.assertEqual(spark.table("updates").count(), 7)
 
-    def test_a_query_keeps_the_settings_that_it_started_with(self):
+    def test_a_query_keeps_the_session_that_it_started_with(self):
         key, out = "spark.sql.sources.partitionOverwriteMode", f"file://{self.folder}/out"
         was_reset = threading.Event()
 
@@ -215,10 +216,17 @@ class Sinks(QueryTest):
                 pool.submit(df.write.parquet, out, "overwrite", "value").result()
                 hours = df.selectExpr("hour(timestamp)", "current_database()")
                 self.assertEqual(tuple(pool.submit(hours.first).result()), (0, "default"))
-            spark.conf.set("spark.sql.ansi.enabled", False)
+            self.assertEqual(spark.sql("SELECT hour(timestamp_seconds(0))").first()[0], 9)
+            self.assertEqual(df.sparkSession.sql("SELECT version_now(), * FROM lookup").first(), ("old", "old"))
+            df.sparkSession.sql("SET spark.sql.ansi.enabled=false")
+            self.assertEqual(spark.conf.get("spark.sql.ansi.enabled"), "true")
             self.assertIsNone(df.selectExpr("value / 0").first()[0])
 
-        self.addCleanup(spark.conf.unset, "spark.sql.ansi.enabled")
+        def define(version):
+            spark.udf.register("version_now", lambda: version)
+            spark.sql(f"CREATE OR REPLACE TEMP VIEW lookup AS SELECT '{version}' version")
+
+        define("old")
         spark.sql("SELECT now() timestamp, 9 value").write.parquet(out, partitionBy="value")
         spark.conf.set(key, "dynamic")
         query = numbers().writeStream.foreachBatch(overwrite).trigger(once=True).start()
@@ -227,9 +235,15 @@ class Sinks(QueryTest):
         self.addCleanup(spark.sql, "USE default")
         for statement in ("SET TIME ZONE 'Asia/Seoul'", "CREATE DATABASE other", "USE other"):
             spark.sql(statement)
+        define("new")
         was_reset.set()
         query.awaitTermination()
         self.assertEqual(values(spark.read.parquet(out)), [0, 1, 2, 9])
+
+    def test_a_table_takes_its_path_as_an_argument(self):
+        out = f"file://{self.folder}/out"
+        numbers().writeStream.trigger(once=True).toTable("placed", path=out, **self.checkpoint).awaitTermination()
+        self.assertEqual(values(spark.read.parquet(out)), [0, 1, 2])
 
 
 class Sources(QueryTest):

@@ -118,6 +118,10 @@ class DataStreamWriter(client.DataStreamWriter, streaming.DataStreamWriter):
         self._function_sink = partial(ForeachBatchSink, func)
         return self
 
+    def toTable(self, *args: Any, **options: Any) -> StreamingQuery:
+        self.option("path", options.pop("path", None))  # The client would pass it on twice.
+        return super().toTable(*args, **options)
+
     def _start_internal(self, path: str | None, tableName: str | None, **options: Any) -> StreamingQuery:
         for setter in ("format", "outputMode", "partitionBy", "queryName"):
             if (value := options.pop(setter)) is not None:

@@ -51,7 +51,6 @@ class Session:
         self.conf = conf
         self.settings = Settings(conf)
         self.environment = environment
-        self.functions: dict[str, Any] = {}  # The registered UDFs, as the client's messages.
         self.frames: weakref.WeakValueDictionary[int, Frame] = weakref.WeakValueDictionary()  # By the client's numbers.
         self.views_of_query: dict[str, Frame] = {}  # The DataFrames in the braces of the current spark.sql().
         name = f".tusk-tables-{context.applicationId}-{os.urandom(4).hex()}"
@@ -70,6 +69,10 @@ class Session:
         if not s3_access.is_s3(self.warehouse):
             return self.warehouse
         return self.uri(f"spark-warehouse/_s3/{self.warehouse.partition('://')[2]}")
+
+    @property
+    def functions(self) -> dict[str, Any]:
+        return self.catalog.namespace.functions
 
     def stop(self) -> None:
         self.executor.stop()

@@ -133,7 +133,7 @@ class Settings(Mapping[str, str]):
 
     @contextlib.contextmanager
     def using(self, snapshot: dict[str, str]) -> Iterator[None]:
-        """Within it, the calling thread sees only its own changes to the snapshot."""
+        """Within it, the calling thread reads and changes the snapshot, and not the session's values."""
         token = _copied.set((self._of_session, snapshot))
         try:
             yield

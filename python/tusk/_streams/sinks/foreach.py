@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import ChainMap
+import contextvars
 from collections.abc import Callable, Iterator
 from typing import Any, NoReturn
 
@@ -10,7 +10,6 @@ from tusk._streams.interfaces import QueryContext, Sink
 from tusk._streams.sinks.batch_session import BatchSession
 from tusk._tables.analysis.frames import Frame
 from tusk._tables.bridges import rdd_of
-from tusk._tables.catalog.catalog import Namespace, View
 from tusk._tables.errors import refusal
 
 
@@ -29,12 +28,7 @@ class ForeachBatchSink(Sink):
 
     def __init__(self, function: Callable[[Any, int], Any], query: QueryContext) -> None:
         self._function = function
-        self._catalog = catalog = query.session.catalog
-        own_views: dict[str, View] = {}
-        of_batches = Namespace(catalog.current, ChainMap(own_views, catalog.views))
-        self._client = BatchSession(query.spark._tables, of_batches, query.settings)
-        # The function may also ask the program's own session for a view of its batch.
-        self._of_function = Namespace(catalog.current, ChainMap(catalog.views, own_views))
+        self._client = BatchSession(query.spark._tables, query.settings)
 
     def describe(self) -> str:
         return "ForeachBatchSink"
@@ -42,8 +36,8 @@ class ForeachBatchSink(Sink):
     def add_batch(self, batch_id: int, output: Frame) -> int:
         batch = self._client.data_frame(output)
         batch._jdf = _JavaDataFrame(batch.sparkSession)
-        with self._catalog.using(self._of_function):
-            self._function(batch, batch_id)
+        # In a new context, the program's own session has the program's settings, and not this query's.
+        contextvars.Context().run(self._function, batch, batch_id)
         return -1
 
 

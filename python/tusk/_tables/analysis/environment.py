@@ -13,7 +13,10 @@ from tusk._tables.settings import Settings
 class Environment(Protocol):
     settings: Settings
     signatures: Any  # Knows the types that Sail's functions return.
-    functions: dict[str, Any]  # The registered UDFs, as the client's messages.
+
+    @property
+    def functions(self) -> dict[str, Any]:
+        """The registered UDFs, as the client's messages."""
 
     def table(self, parts: tuple[str, ...]) -> Frame:
         """Returns a table or a view of the catalog."""

@@ -7,7 +7,7 @@ import dataclasses
 import re
 import threading
 import weakref
-from collections.abc import Callable, Iterator, MutableMapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from typing import Any
 
@@ -127,13 +127,18 @@ class Namespace:
     """Where a name without a database is looked up."""
 
     database: str
-    views: MutableMapping[str, View]  # The temporary ones.
+    views: dict[str, View]  # The temporary ones.
+    functions: dict[str, Any]  # The registered UDFs, as the client's messages.
+
+    def copy(self) -> Namespace:
+        views = {name: dataclasses.replace(view) for name, view in list(self.views.items())}
+        return Namespace(self.database, views, dict(self.functions))
 
 
 class Catalog:
     def __init__(self, session: Any) -> None:
         self.session = session
-        self._shared_namespace = Namespace("default", {})
+        self._shared_namespace = Namespace("default", {}, {})
         self._stored: dict[Parts, tuple[tuple, View]] = {}  # With all that the view was planned from.
         self._thread = threading.local()
 
@@ -151,25 +156,25 @@ class Catalog:
         return vars(self._thread).setdefault("views", [])
 
     @property
-    def _namespace(self) -> Namespace:
+    def namespace(self) -> Namespace:
         return getattr(self._thread, "namespace", self._shared_namespace)
 
     @property
-    def views(self) -> MutableMapping[str, View]:
-        return self._namespace.views
+    def views(self) -> dict[str, View]:
+        return self.namespace.views
 
     @property
     def current(self) -> str:
-        return self._namespace.database
+        return self.namespace.database
 
     @current.setter
     def current(self, database: str) -> None:
-        self._namespace.database = database
+        self.namespace.database = database
 
     @contextlib.contextmanager
     def using(self, namespace: Namespace) -> Iterator[None]:
         """Within it, the calling thread looks names up there."""
-        before = self._namespace
+        before = self.namespace
         self._thread.namespace = namespace
         try:
             yield
@@ -201,7 +206,7 @@ class Catalog:
         """Returns the table or view that keeps a new one from taking its name."""
         return self.find(table.parts)
 
-    def views_for(self, parts: Parts) -> MutableMapping[str, View]:
+    def views_for(self, parts: Parts) -> dict[str, View]:
         """Returns the temporary views among which this name would be."""
         return self.views if len(parts) == 1 else self.global_views if parts[0].lower() == GLOBAL else {}
 
