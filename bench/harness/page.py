@@ -10,7 +10,7 @@ from typing import Any
 
 Result = dict[str, Any]  # one line of bench/results
 
-FIGURES = re.compile(r"(<!-- figures: (?P<names>[a-z_ ]+) -->\n).*?(<!-- end of figures -->\n)", re.DOTALL)
+FIGURES = re.compile(r"(<!-- figures: (?P<names>[a-z0-9_ ]+) -->\n).*?(<!-- end of figures -->\n)", re.DOTALL)
 # The benchmarks whose headline rows the README shows, in this order.
 HEADLINES = ["idle_cluster", "listing", "transfer", "word_count", "regression", "everyday"]
 

@@ -67,6 +67,8 @@ def main(report, pattern=""):
                 runner.run(test)
                 for key in ("spark.sql.session.timeZone", "spark.sql.ansi.enabled"):
                     spark.conf.unset(key)
+                if test.name.endswith("writeStream"):  # A later example expects that there is no such table.
+                    spark.sql("DROP TABLE IF EXISTS my_table")
                 verdict, short = runner.first[0] if runner.first else "passes", test.name.removeprefix("pyspark.sql.")
                 counts[verdict] = counts.get(verdict, 0) + 1
                 explained = verdict not in ("differs", "raises") or short in known
