@@ -231,11 +231,11 @@ class BadInput(InFolder):
 
     def test_an_object_that_is_replaced_during_a_read_is_refused(self):
         table = self.table()
-        fs.write_bytes(f"{self.root}/a", b"a" * (2 << 20))
+        fs.write_bytes(f"{self.root}/a", b"a" * (13 << 20))
         self.fails("was replaced", table.collect)
         with fs.open_file(f"{self.root}/a") as file:
             file.read(1)
-            fs.write_bytes(f"{self.root}/a", b"b" * (2 << 20))
+            fs.write_bytes(f"{self.root}/a", b"b" * (13 << 20))
             self.assertRaisesRegex(OSError, "was replaced", file.read)
 
     def test_a_failed_upload_or_query_leaves_nothing(self):

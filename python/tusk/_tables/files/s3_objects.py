@@ -90,7 +90,9 @@ class Download(io.RawIOBase):
             raise OSError("the server has answered each attempt with an error. Try later")
 
     def _fetch(self, size: int) -> None:
-        if 0 <= self._position - self._buffer_start <= len(self._buffer):  # The reader goes straight on.
+        if self._position == 0 and self.size <= _MOST_READ_AHEAD_BYTES:
+            size = self.size  # Some servers decompress megabytes for each range.
+        elif 0 <= self._position - self._buffer_start <= len(self._buffer):  # The reader goes straight on.
             size *= max(min(2 * len(self._buffer), _MOST_READ_AHEAD_BYTES) // size, 1)
         start = min(self._position, max(self.size - _LEAST_REQUEST_BYTES, 0))  # Footers are read backwards.
         size = min(max(size, _LEAST_REQUEST_BYTES), self.size - start)
