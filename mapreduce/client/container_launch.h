@@ -39,6 +39,8 @@ inline constexpr int kDriverLostExitCode = 75;
 
 // The name of the application's secret among the credentials.
 inline constexpr char kApplicationSecret[] = "tusk.application.secret";
+// The file in a session's folder that holds it.
+inline constexpr const char* kSessionCredentials = "credentials";
 
 // Names in a container's folder. The user's files keep theirs, and Tusk's own give way.
 inline constexpr char kJobConfiguration[] = "job.xml";

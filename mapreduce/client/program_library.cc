@@ -66,7 +66,8 @@ StatusOr<ProgramLibrary> ReadLibrary(const std::string& folder) {
     library.files.push_back("bundled/" + it->path().filename().string());
   }
   // Tables use these in tasks, also on workers that have another version of Tusk or none.
-  for (const char* name : {"native/libhdfs.so", "native/libtusk_kernels.so"}) {
+  for (const char* name : {"native/libhdfs.so", "native/libtusk_kernels.so",
+                           "native/libtusk_ports.so", "native/libtusk_socket_hooks.so"}) {
     if (fs::exists(folder + "/" + name, error)) library.files.emplace_back(name);
   }
   std::ranges::sort(library.files);

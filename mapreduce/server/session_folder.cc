@@ -7,6 +7,7 @@
 #include "client/client_options.h"
 #include "common/config/mapred_keys.h"
 #include "common/net/socket.h"
+#include "common/security/credentials.h"
 #include "mapreduce/client/job_client.h"
 
 namespace tusk::mapreduce {
@@ -54,6 +55,14 @@ StatusOr<std::string> OwnAddress(const Configuration& configuration) {
   // On the master itself that may be a loopback address: Debian lets its name lead to 127.0.1.1.
   const std::string outer = IsLoopback(own) ? AddressTowardsWorkers(*nodes) : "";
   return outer.empty() ? own.host() : outer;
+}
+
+Status WriteSessionCredentials(const std::string& folder, const ProgramLaunch& launch) {
+  const Credentials credentials{.secrets = {{kApplicationSecret, launch.secret}}};
+  std::ofstream file(folder + "/" + kSessionCredentials);
+  file << SerializeCredentials(credentials) << std::flush;
+  if (!file) return UnavailableError("cannot write into " + folder + ": free some space there");
+  return Status::Ok();
 }
 
 }  // namespace
@@ -108,6 +117,7 @@ StatusOr<ContainerEnvironment> SubmitUnmanaged(const SessionFolder& session) {
   if (yarnlite::IsFinal(report.state)) {
     return FailedPreconditionError(id.ToString() + " was refused: " + report.diagnostics);
   }
+  RETURN_IF_ERROR(WriteSessionCredentials(session.path, launch));
   environment.unmanaged_token = report.amrm_token;
   environment.container.attempt = {id, 1};
   environment.log_directory = session.path;

@@ -6,6 +6,7 @@
 //   archives/   NAME/FILE each: the runners find FILE unpacked under NAME
 //   job.xml     in standalone mode, the same settings for the streaming program
 //   work/       in standalone mode, the tasks' working directory with the shipped files
+//   credentials on a cluster, the application's secret, as a container gets it
 //   syslog      the driver's log
 //   .tusk-exception   the traceback of the exception that has ended a Python program
 //

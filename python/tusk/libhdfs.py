@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import ctypes
 import os
 
 from tusk._environment import variable_set
 from tusk._installation import home
+from tusk._tables.native_libraries import load_with_openssl
 
 __all__ = ["load"]
 
@@ -21,6 +21,6 @@ def load() -> None:
 
     libraries = os.path.join(home(), "lib")
     # pyarrow first asks the loader for the bare name, which finds a library that is loaded already.
-    ctypes.CDLL(os.path.join(libraries, "native/libhdfs.so"))
+    load_with_openssl(os.path.join(libraries, "native/libhdfs.so"))
     with variable_set("JAVA_HOME", os.path.join(libraries, "no-jvm")):
         HadoopFileSystem("localhost")  # This makes pyarrow look. It dials nobody.

@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../lib/cluster.sh"
 . "$(dirname "$0")/../lib/python.sh"
 
-run_python_tests test_operators test_context test_files test_submit test_services test_requirements test_same_user
+run_python_tests test_operators test_context test_files test_submit test_services test_requirements test_ports
 if compares_figures; then run_python_tests test_beyond_memory; fi
 run_tutorial
 echo "to be or not to be" >"$scratch/text"

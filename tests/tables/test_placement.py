@@ -81,12 +81,6 @@ class Claiming(unittest.TestCase):
         claims.close()
         self.assertRaises(LookupError, run_task, claims, 0, "a")
 
-    def test_a_call_needs_the_token(self):
-        listener = calls.Listener("127.0.0.1", {"echo": str.encode})
-        self.addCleanup(listener.stop)
-        self.assertEqual(calls.call(listener.address, "echo", "tea"), b"tea")
-        self.assertRaises(OSError, calls.call, listener.address._replace(token="0" * 32), "echo", "tea")
-
 
 @unittest.skipUnless(ON_WORKERS, "only workers claim parts")
 class BlockScans(unittest.TestCase):

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import contextlib
+import ctypes
+import importlib
 import os
 
 _SHIPPED_FOLDER = "/.tusk-library"  # The libraries that came with the application; see kLibraryFolder.
@@ -14,3 +17,10 @@ def path_of(name: str, home: str) -> str:
     folders = [each for each in search_path.split(":") if each.endswith(_SHIPPED_FOLDER)]
     shipped = filter(os.path.exists, (os.path.join(folder, "native", name) for folder in folders))
     return next(shipped, os.path.join(home, "lib/native", name))
+
+
+def load_with_openssl(path: str) -> ctypes.CDLL:
+    """Lets Python load its OpenSSL first. Later it would get ours, which may be too old for it."""
+    with contextlib.suppress(ImportError):
+        importlib.import_module("_ssl")
+    return ctypes.CDLL(path, use_errno=True)

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import contextlib
 import ctypes
 import errno
 import functools
-import importlib
 from ctypes import POINTER, c_char_p, c_int, c_int64, c_short, c_void_p
 from typing import Any
 
@@ -74,10 +72,8 @@ def os_error(number: int, text: str) -> OSError:
 @functools.cache
 def load(home: str) -> ctypes.CDLL:
     path = native_libraries.path_of("libhdfs.so", home)
-    with contextlib.suppress(ImportError):
-        importlib.import_module("_ssl")  # Later it would get our libcrypto, which may be too old for it.
     try:
-        library = ctypes.CDLL(path, use_errno=True)
+        library = native_libraries.load_with_openssl(path)
         for name, (result, *arguments) in _SIGNATURES.items():
             function = getattr(library, name)
             function.restype = result

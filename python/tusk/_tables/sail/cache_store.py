@@ -14,8 +14,7 @@ from typing import NamedTuple
 import pyarrow as pa
 
 from tusk._tables.files import file_systems
-from tusk._tables.sail import calls
-from tusk._tables.sail.claims import WORKER_ADDRESS_VARIABLE
+from tusk._tables.sail import calls, ports, socket_hooks
 from tusk._tables.sail.failures import CacheLost
 from tusk._tables.sail.settings import CACHE_BYTES_VARIABLE
 
@@ -48,14 +47,14 @@ class _Store:
     def __init__(self) -> None:
         self._lock = threading.Lock()
         self._segments: dict[tuple[str, str], Batches] = {}
-        self._listener: calls.Listener | None = None
+        self._listener: ports.Listener | None = None
         self._bytes = 0
 
     def address(self) -> calls.Address:
         with self._lock:
             if not self._listener:
-                host = os.environ.get(WORKER_ADDRESS_VARIABLE, "127.0.0.1")
-                self._listener = calls.Listener(host, {"fetch": self._fetch, "save": self._save, "drop": self.drop})
+                host = os.environ.get(socket_hooks.ADDRESS_VARIABLE, "127.0.0.1")
+                self._listener = calls.listen(host, {"fetch": self._fetch, "save": self._save, "drop": self.drop})
             return self._listener.address
 
     def has_room(self, size: int, limit: int) -> bool:

@@ -9,14 +9,13 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
-from tusk._tables.sail import calls
+from tusk._tables.sail import calls, socket_hooks
 from tusk._tables.sail.failures import WorkerLost
 
 if TYPE_CHECKING:
     import pyarrow as pa
 
 LOCALITY_WAIT_SECONDS = 3  # As in the engine's scheduler.
-WORKER_ADDRESS_VARIABLE = "SAIL_CLUSTER__WORKER_EXTERNAL_HOST"
 
 
 class Location(NamedTuple):
@@ -120,7 +119,7 @@ def read_claimed(
 
 
 def _claimed(program: calls.Address, scan: int, task: int) -> Iterator[int]:
-    host_names = [os.environ.get("NM_HOST", "localhost"), os.environ[WORKER_ADDRESS_VARIABLE]]
+    host_names = [os.environ.get("NM_HOST", "localhost"), os.environ[socket_hooks.ADDRESS_VARIABLE]]
     done = 0
     try:
         with calls.Connection(program) as connection:

@@ -1,32 +1,27 @@
-"""How Sail's server and its workers reach each other: at which addresses, and under which accounts."""
+"""The addresses at which Sail's server and its workers reach each other."""
 
 from __future__ import annotations
 
 import contextlib
 import ipaddress
 import os
-import pwd
 import re
 import socket
 import subprocess
 import sys
 import time
-from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING
 
 from tusk._installation import home
-from tusk._tables import requirements
 from tusk.errors import SparkException
 
 if TYPE_CHECKING:
     from tusk.context import SparkContext
 
 RESTART_SECONDS = 15 * 60
-_LISTENING = "0A"
-NodeList = Callable[[], list[tuple[str, int]]]  # It is called only where the answer matters.
 
 
-def node_managers(context: SparkContext) -> list[tuple[str, int]]:
+def _node_manager_hosts(context: SparkContext) -> list[str]:
     """Waits for a ResourceManager that restarts, as a job does."""
     command = [os.path.join(home(), "bin/tusk"), "yarn", "node"]
     for key, value in context._conf.getAll():
@@ -37,8 +32,8 @@ def node_managers(context: SparkContext) -> list[tuple[str, int]]:
     told = False
     while True:
         listed = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True)
-        if found := re.findall(r"^\s*(\S+):(\d+)\s+RUNNING", listed.stdout, re.MULTILINE):
-            return [(host, int(port)) for host, port in found]
+        if found := re.findall(r"^\s*(\S+):\d+\s+RUNNING", listed.stdout, re.MULTILINE):
+            return found
         why = " ".join(listed.stderr.split()) if listed.returncode else "no NodeManager is running and healthy"
         waited = time.monotonic() - began
         if waited > RESTART_SECONDS:
@@ -49,44 +44,13 @@ def node_managers(context: SparkContext) -> list[tuple[str, int]]:
         time.sleep(1)
 
 
-def _listeners(address: str, port: int) -> Iterator[int]:
-    """Gives the owners of this machine's sockets that listen there."""
-    number = int.from_bytes(socket.inet_aton(address), sys.byteorder)
-    places = {f"{host:08X}:{port:04X}" for host in (number, 0)}
-    with open("/proc/net/tcp") as table:
-        for _, place, _, state, _, _, _, uid, *_ in map(str.split, table):
-            if place in places and state == _LISTENING:
-                yield int(uid)
-
-
-def local_node_manager_uids(nodes: NodeList) -> set[int]:
-    """Unless it has an account for jobs, a NodeManager runs containers under its own."""
-    uids: set[int] = set()
-    if "CONTAINER_ID" in os.environ:  # The program has that account already.
-        return uids
-    for host, port in nodes():
-        with contextlib.suppress(OSError):
-            address = socket.gethostbyname(host)
-            if is_loopback(address) or address_towards(address) == address:
-                uids.update(_listeners(address, port))
-    return uids
-
-
-def allowed_uids(*owners: int) -> str:
-    """NodeManagers that run as root start containers under an account of their own."""
-    uids = list(owners)
-    with contextlib.suppress(KeyError):
-        uids.append(pwd.getpwnam(requirements.JOB_ACCOUNT).pw_uid)
-    return ",".join(map(str, uids))
-
-
-def driver_address(context: SparkContext, nodes: NodeList) -> str:
+def driver_address(context: SparkContext) -> str:
     """Returns the address at which workers reach this machine."""
     for chosen in (context._conf.get("spark.driver.host"), os.environ.get("NM_HOST")):
         if chosen and not ipaddress.ip_address(address := socket.gethostbyname(chosen)).is_unspecified:
             if chosen != os.environ.get("NM_HOST") or not is_loopback(address):
                 return address
-    for host, _ in nodes():
+    for host in _node_manager_hosts(context):
         with contextlib.suppress(OSError):
             if not is_loopback(address := address_towards(host)):
                 return address

@@ -17,7 +17,7 @@ class Coordinator:
         self.caches = CacheDirectory()
         self._scans: weakref.WeakValueDictionary[int, Claims] = weakref.WeakValueDictionary()
         self._scan_numbers = itertools.count()
-        self._listener = calls.Listener(host, {"claim": self._claim, "holds": self.caches.add_holder})
+        self._listener = calls.listen(host, {"claim": self._claim, "holds": self.caches.add_holder})
         self.address = self._listener.address
 
     def add_scan(self, claims: Claims) -> int:

@@ -1,6 +1,6 @@
 """The entry of Sail's processes: the server beside the program, and the workers in the session's runners.
 
-The server answers once, on the descriptor that it is given: with its port, or with the reason why it cannot serve.
+The server inherits a listening unix socket, and a pipe on which it answers once: with READY, or why it cannot serve.
 It reads orders from stdin, each a sign and a JSON value on one line, and ends when stdin closes:
 
     +URI    delete this at the end
@@ -20,15 +20,16 @@ import socket
 import sys
 import threading
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 
 from tusk._installation import PACKAGE, SHIM
 from tusk._tables import libc, requirements
+from tusk._tables.sail import socket_hooks
 from tusk._tables.sail.function_failures import keep_tracebacks
 from tusk._wire import Channel, encode
 from tusk.files import SparkFiles
 
-GUARD = "libtusk_same_user.so"
+READY = "ready"
 FILES_ROOT_VARIABLE = "TUSK_SAIL_FILES_ROOT"
 # The package may be in a zip file, so this module is imported, not run by its path.
 _START = f"import sys; sys.path[:] = sys.argv[3:]; from {__name__} import main; main(*sys.argv[1:3])"
@@ -44,29 +45,26 @@ def command(role: str, argument: object, path: Iterable[str]) -> list[str]:
     return [sys.executable, "-u", "-c", _START, role, str(argument), *module_path(path)]
 
 
-def guarded(variables: Mapping[str, str], guard: int) -> dict[str, str]:
-    """Preloads the guard by an inherited descriptor, since LD_PRELOAD cannot hold a path with a space or a colon."""
-    return {**variables, "LD_PRELOAD": f"/proc/self/fd/{guard} {variables.get('LD_PRELOAD', '')}"}
-
-
 def main(role: str, argument: str) -> None:
     if role == "remove":
         _remove(int(argument))
     elif role == "server":
-        _serve(int(argument))
+        _serve(*json.loads(argument))
     else:
         _work(int(argument))
 
 
-def _prepare() -> str:
+def _prepare(role: str) -> str:
     """Returns one line if Sail cannot run here."""
-    # The programs that a function starts do not inherit the guard's descriptor.
-    os.environ["LD_PRELOAD"] = os.environ.get("LD_PRELOAD", "").partition(" ")[2]
-    with open("/proc/self/maps", "rb") as maps:
-        if GUARD.encode() not in maps.read():
-            return f"{GUARD}, which keeps other users off Sail's ports, cannot be loaded: install tusk-hadoop again"
+    if not socket_hooks.set_up():
+        return f"{socket_hooks.LIBRARY}, which guards Sail's ports, cannot be loaded: install tusk-hadoop again"
     if problem := requirements.problem():
         return problem
+    if address := os.environ.get(socket_hooks.ADDRESS_VARIABLE):
+        try:
+            socket_hooks.open_cluster_port(role)
+        except OSError as error:
+            return f"The SQL engine cannot open a port at {address} ({error}): run `tusk doctor` on that machine"
     SparkFiles._root = os.environ.get(FILES_ROOT_VARIABLE, "")
     sys.modules["__main__"].__file__ = __file__  # Without one, the client believes that it runs doctests.
     import pyspark
@@ -80,44 +78,22 @@ def _prepare() -> str:
     return ""
 
 
-def _serve(answer: int) -> None:
+def _serve(answer: int, listener: int) -> None:
     os.set_inheritable(answer, False)
     orders = os.dup(0)
     with open(os.devnull, "rb") as nothing:  # A function that calls input() must not take an order.
         os.dup2(nothing.fileno(), 0)
-    problem = _prepare()
+    problem = _prepare("DRIVER")
     threading.Thread(target=_obey, args=(orders,), daemon=True).start()
     if problem:
         os.write(answer, f"{problem}\n".encode())
         sys.exit(1)
     from pysail import _native
 
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
-    threading.Thread(target=_announce, args=(answer, port), daemon=True).start()
-    _native.main(["sail", "spark", "server", "--ip", "127.0.0.1", "--port", str(port)])
-
-
-def _announce(answer: int, port: int) -> None:
-    """Names the port only when this very process listens on it: another one may have taken it meanwhile."""
-    while not any(_listens(int(name), port) for name in os.listdir("/proc/self/fd")):
-        time.sleep(0.005)
+    host, port = socket_hooks.add_unix_listener(listener)
     with contextlib.suppress(BrokenPipeError):
-        os.write(answer, b"%d\n" % port)
-
-
-def _listens(descriptor: int, port: int) -> bool:
-    try:
-        candidate = socket.socket(fileno=descriptor)
-    except OSError:
-        return False
-    try:
-        accepts = candidate.getsockopt(socket.SOL_SOCKET, socket.SO_ACCEPTCONN)
-        return bool(accepts) and candidate.getsockname() == ("127.0.0.1", port)
-    except OSError:
-        return False
-    finally:
-        candidate.detach()
+        os.write(answer, f"{READY}\n".encode())
+    _native.main(["sail", "spark", "server", "--ip", host, "--port", str(port)])
 
 
 def _obey(orders: int) -> None:
@@ -162,7 +138,7 @@ def _work(descriptor: int) -> None:
     """This process has taken the place of a Python worker, so it tells the runner how the task has ended."""
     os.set_inheritable(descriptor, False)
     channel = Channel(socket.socket(fileno=descriptor))
-    if problem := _prepare():
+    if problem := _prepare("WORKER"):
         channel.send(encode(("failed", problem)))
         os._exit(1)
     from pysail import _native

@@ -10,6 +10,7 @@ import json
 import os
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 import tempfile
@@ -21,9 +22,8 @@ from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
 from tusk._driver.settings import size
-from tusk._installation import home
 from tusk._tables import requirements
-from tusk._tables.sail import main, settings
+from tusk._tables.sail import main, ports, settings, socket_hooks
 from tusk.errors import PySparkRuntimeError, SparkException
 
 if TYPE_CHECKING:
@@ -34,7 +34,6 @@ if TYPE_CHECKING:
     from tusk._tables.sail.workers import Workers
     from tusk.context import SparkContext
 
-STARTS = 3  # Another process may take the port that the server has chosen.
 STOP_SECONDS = 60  # The server deletes files before it ends.
 QUERIES_PER_PROCESS = 3000
 BRIEF_CALL_SECONDS = 5
@@ -44,6 +43,8 @@ _CHANNEL_OPTIONS = (
     ("grpc.max_metadata_size", 1 << 24),  # The text of a failure travels as metadata.
     ("grpc.absolute_max_metadata_size", 1 << 24),
     ("grpc.enable_http_proxy", 0),
+    ("grpc.use_local_subchannel_pool", 1),  # An earlier server may have had the same path.
+    ("grpc.default_authority", "localhost"),  # Sail rejects a socket's path in its place.
 )
 _servers: weakref.WeakSet[Server] = weakref.WeakSet()
 
@@ -106,10 +107,12 @@ class Server:
         self._last_use = time.monotonic()
         self._is_in_the_way = False  # Another server waits for the runners of its workers.
         self.coordinator: Coordinator | None = None
-        self._guard = os.path.join(home(), "lib", main.GUARD)
-        if not os.path.exists(self._guard):
-            raise PySparkRuntimeError(f"{self._guard} is missing: install tusk-hadoop again")
+        encrypts = context._hadoop.getBoolean("tusk.security.encryption", False)
+        (secret,) = context._link.call("session-key")
+        ports.join_session(ports.pack_key(secret, encrypts))
         self._folder = tempfile.mkdtemp(prefix="sail-", dir=context._driver.folder or os.getcwd())
+        self._folder_descriptor = os.open(self._folder, os.O_PATH)
+        weakref.finalize(self, os.close, self._folder_descriptor).atexit = False
         pool_bytes = size(context._conf, "spark.executor.memory", f"{settings.machine_bytes() // 2}b")
         environment = {**context.environment, **environment}
         self._variables = {
@@ -124,7 +127,7 @@ class Server:
         if on_workers:
             from tusk._tables.sail import workers
 
-            self._workers = workers.Workers(context, self._guard, client, environment, self._on_loss, holds_caches)
+            self._workers = workers.Workers(context, encrypts, client, environment, self._on_loss, holds_caches)
             self._workers.begin(self._session)
             self._variables.update(self._workers.server_variables(self._folder, spill_uri))
         elif holds_caches:
@@ -277,24 +280,34 @@ class Server:
             if self._stopped:
                 raise PySparkRuntimeError("The SparkSession has been stopped: make a new one")
             self._close_orders()
-            guard = os.open(self._guard, os.O_RDONLY)
+            hooks = socket_hooks.open_library(self._variables)
+            listener = self._listen()
             orders, self._orders = os.pipe()
             answer_here, answer = os.pipe()
-            for descriptor in (guard, orders, answer):
+            for descriptor in (hooks, listener, orders, answer):
                 childs_ends.callback(os.close, descriptor)
             self._answer = open(answer_here, "rb")
             self._process: subprocess.Popen = subprocess.Popen(
-                main.command("server", answer, sys.path),
+                main.command("server", [answer, listener], sys.path),
                 stdin=orders,
                 stdout=2,  # As in Spark, what a function prints is not part of the program's output.
-                env=main.guarded(self._variables, guard),
-                pass_fds=(guard, answer),
+                env=socket_hooks.environment(self._variables, hooks, ports.session_key()),
+                pass_fds=(hooks, listener, answer),
                 start_new_session=True,  # Sail would end at the Ctrl-C that is meant for one query.
             )
-            self._port = ""
+            self._first_line = ""
             self._queries_run: int = 0
             for uri in self._uris:
                 self._order("+", uri)
+
+    def _socket_path(self) -> str:
+        """Only this account can enter the folder. Its own path may be too long for a unix socket."""
+        return f"/proc/self/fd/{self._folder_descriptor}/connect"
+
+    def _listen(self) -> int:
+        with contextlib.suppress(FileNotFoundError):
+            os.unlink(self._socket_path())
+        return socket.create_server(self._socket_path(), family=socket.AF_UNIX).detach()
 
     def _order(self, sign: str, value: object) -> None:
         line = f"{sign}{json.dumps(value)}\n".encode()
@@ -315,7 +328,8 @@ class Server:
             import grpc
             from pyspark.sql.connect.proto import base_pb2_grpc
 
-            self._channel = grpc.insecure_channel(f"127.0.0.1:{self._wait_for_port()}", _CHANNEL_OPTIONS)
+            self._wait_until_ready()
+            self._channel = grpc.insecure_channel(f"unix:{self._socket_path()}", _CHANNEL_OPTIONS)
             self._stub = base_pb2_grpc.SparkConnectServiceStub(self._channel)
             self._stub.ExecutePlan = self._channel.unary_stream(
                 "/spark.connect.SparkConnectService/ExecutePlan", lambda request: request.SerializeToString(), _response
@@ -325,18 +339,12 @@ class Server:
             self._order("=", main.module_path(sys.path))
             self._told_path = path
 
-    def _wait_for_port(self) -> int:
-        for left in reversed(range(STARTS)):
-            self._port = self._port or self._answer.readline().decode().strip()
-            if self._port.isdigit():
-                return int(self._port)
-            if self._port:
-                raise PySparkRuntimeError(self._port)
-            self._process.wait()
-            if left:
-                self._answer.close()
-                self._start()
-        raise SparkException(f"The SQL engine ended with {self._process.returncode} at its start: see the lines above")
+    def _wait_until_ready(self) -> None:
+        self._first_line = self._first_line or self._answer.readline().decode().strip()
+        if not self._first_line:
+            raise SparkException(f"The SQL engine ended with {self._process.wait()} at its start: see the lines above")
+        if self._first_line != main.READY:
+            raise PySparkRuntimeError(self._first_line)
 
     def _request(self, kind: str, **fields: Any) -> Any:
         from pyspark.sql.connect import proto

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import functools
 import io
 import os
 import shutil
@@ -16,16 +15,9 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from tusk._tables import client_modules, libc, requirements
-from tusk._tables.sail import main, pacing, settings
-from tusk._tables.sail.cluster_hosts import (
-    address_towards,
-    allowed_uids,
-    driver_address,
-    is_loopback,
-    local_node_manager_uids,
-    node_managers,
-)
+from tusk._tables import client_modules, requirements
+from tusk._tables.sail import main, pacing, ports, settings, socket_hooks
+from tusk._tables.sail.cluster_hosts import address_towards, driver_address, is_loopback
 from tusk._tables.sail.pods import PodApi
 from tusk._worker.task import Task, return_records
 from tusk.broadcast import Broadcast
@@ -53,7 +45,7 @@ class Workers:
     def __init__(
         self,
         context: SparkContext,
-        guard: str,
+        encrypts: bool,
         client: str,
         environment: dict[str, str],
         fail_queries: Callable[[Exception], None],
@@ -61,12 +53,10 @@ class Workers:
     ) -> None:
         self._context, self._client, self._fail_queries = context, client, fail_queries
         self._count = max(int(context._link.call("runners")[0]), 1)
-        self._nodes = functools.cache(lambda: node_managers(context))
-        self.address = driver_address(context, self._nodes)
+        self.address = driver_address(context)
         self._holds_caches = holds_caches
         self._environment = {**environment, "TUSK_SAIL_WORKER": "1"}
-        with open(guard, "rb") as file:
-            self._guard = file.read()
+        self._encrypts = encrypts
         self._turn, self._packing = threading.Lock(), threading.Lock()
         self._packed_client: Broadcast[bytes] | None = None
         self._threads: list[threading.Thread] = []
@@ -82,8 +72,6 @@ class Workers:
         kubeconfig = os.path.join(folder, "kubeconfig")
         self._api.write_kubeconfig(kubeconfig)
         cluster = {
-            "DRIVER_LISTEN_HOST": self.address,
-            "DRIVER_EXTERNAL_HOST": self.address,
             "WORKER_INITIAL_COUNT": self._count,
             "WORKER_MAX_COUNT": self._count,
             "WORKER_TASK_SLOTS": SLOTS,
@@ -109,8 +97,8 @@ class Workers:
             "SAIL_MODE": "kubernetes-cluster",
             # A worker would read the index of the whole file again for each of its row groups.
             "SAIL_PARQUET__ENABLE_PAGE_INDEX": "false",
-            "TUSK_ALLOWED_UIDS": allowed_uids(os.geteuid(), *local_node_manager_uids(self._nodes)),
-            # The pod API's client would send its token to a proxy.
+            socket_hooks.ADDRESS_VARIABLE: self.address,
+            # The pod API's client must not use a proxy.
             **dict.fromkeys(("HTTPS_PROXY", "https_proxy"), ""),
             **{f"SAIL_CLUSTER__{name}": str(value) for name, value in cluster.items()},
         }
@@ -185,7 +173,7 @@ class Workers:
             variables.pop("RUST_LOG", None)
             environment = {**variables, **self._environment}
             client = self._client, self._client_tar()
-            start = _Start(environment, self._guard, *client, self.address, os.geteuid(), self._holds_caches)
+            start = _Start(environment, *client, self.address, self._encrypts, self._holds_caches)
             problems = context._run(context.parallelize([0], 1)._node(), start, [], "", service=True)
             failure = SparkException(problems[0]) if problems else None
         except Exception as error:
@@ -229,11 +217,10 @@ class _Start:
     """The sink of a service task. It replaces the Python worker by Sail's, or returns the line that says why not."""
 
     environment: dict[str, str]
-    guard: bytes
     client: str
     packed_client: Broadcast[bytes]
     driver_address: str
-    owner: int
+    encrypts: bool
     holds_caches: bool
 
     def __call__(self, task: Task, records: Iterator[Any]) -> None:
@@ -250,20 +237,20 @@ class _Start:
         variables = {
             **os.environ,
             **settings.process_variables(folder, task.memory_bytes // POOL_SHARE, self.environment),
-            "SAIL_CLUSTER__WORKER_LISTEN_HOST": address,
-            "SAIL_CLUSTER__WORKER_EXTERNAL_HOST": address,
-            "TUSK_ALLOWED_UIDS": allowed_uids(self.owner),
+            socket_hooks.ADDRESS_VARIABLE: address,
             "TUSK_SPARK_CLIENT": self._client_folder(),
             settings.CACHE_BYTES_VARIABLE: str(task.memory_bytes // CACHE_SHARE if self.holds_caches else 0),
             pacing.LIMIT_VARIABLE: str(task.memory_bytes // 2),
             main.FILES_ROOT_VARIABLE: SparkFiles.getRootDirectory(),
         }
-        guard = libc.memory_file(main.GUARD, inheritable=True)
-        os.write(guard, self.guard)
+        hooks = socket_hooks.open_library(variables)
+        os.set_inheritable(hooks, True)
+        (secret,) = task.ask("session-key")
+        variables = socket_hooks.environment(variables, hooks, ports.pack_key(secret, self.encrypts))
         assert task._channel is not None
         channel = os.dup(task._channel.socket.fileno())
         os.set_inheritable(channel, True)
-        os.execve(sys.executable, main.command("worker", channel, sys.path), main.guarded(variables, guard))
+        os.execve(sys.executable, main.command("worker", channel, sys.path), variables)
 
     def _client_folder(self) -> str:
         if os.access(os.path.join(self.client, "worker.py"), os.R_OK):
