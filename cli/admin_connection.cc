@@ -22,7 +22,7 @@ StatusOr<AdminConnection> ConnectAdminByUri(const Configuration& conf, const std
   ASSIGN_OR_RETURN(const auto options, client::ReadClientOptions(conf, uri, ""));
   RpcServiceOptions service;
   service.addresses = options.namenodes;
-  service.identity.user = options.user;
+  service.identity = options.identity();
   service.retry = options.retry;
   const auto parts = std::make_shared<Parts>(options.rpc, service);
   return AdminConnection(parts, &parts->stub);

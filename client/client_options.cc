@@ -6,17 +6,14 @@
 #include "common/config/configuration.h"
 #include "common/config/core_keys.h"
 #include "common/config/hdfs_keys.h"
-#include "common/config/key_suffix.h"
 #include "common/datatransfer/time_out.h"
 #include "common/net/host_port.h"
 #include "common/protocol/permission.h"
-#include "common/security/user.h"
+#include "common/rpc/login.h"
+#include "common/rpc/namenode_addresses.h"
 
 namespace tusk::client {
 namespace {
-
-constexpr int kDefaultNameNodePort = 8020;
-constexpr int kDefaultNameNodeHttpPort = 9870;
 
 // "022", or symbolic as "u=rwx,g=rx,o=": what is named there is kept, the rest masked.
 StatusOr<uint16_t> ParseUmask(const std::string& text) {
@@ -124,34 +121,6 @@ Status ReadWriting(const Configuration& configuration, ClientOptions* options) {
   return Status::Ok();
 }
 
-StatusOr<RpcAddress> AddressOf(const std::string& text, int default_port) {
-  ASSIGN_OR_RETURN(HostPort where, ParseHostPort(text, default_port));
-  return RpcAddress{std::move(where.host), where.port};
-}
-
-// `address_key` says which of a NameNode's addresses is meant.
-StatusOr<std::vector<RpcAddress>> AddressesOf(const Configuration& configuration,
-                                              const std::string& given,
-                                              const std::string& address_key, int default_port) {
-  const std::string without_user = given.substr(given.find('@') + 1);  // Hadoop ignores that name.
-  const std::string authority = WithoutPortOfNameservice(configuration, without_user);
-  ASSIGN_OR_RETURN(const auto ids, configuration.GetRaw("dfs.ha.namenodes." + authority));
-  std::vector<RpcAddress> namenodes;
-  if (!ids || ids->empty()) {
-    ASSIGN_OR_RETURN(RpcAddress one, AddressOf(authority, default_port));
-    namenodes.push_back(std::move(one));
-    return namenodes;
-  }
-  for (const std::string& id : SplitList(*ids)) {
-    const std::string key = address_key + "." + authority + "." + id;
-    ASSIGN_OR_RETURN(const auto address, configuration.GetRaw(key));
-    if (!address) return InvalidArgumentError(key + " is not set");
-    ASSIGN_OR_RETURN(RpcAddress one, AddressOf(*address, default_port));
-    namenodes.push_back(std::move(one));
-  }
-  return namenodes;
-}
-
 bool IsDefaultFileSystem(const Configuration& configuration, const RpcAddress& namenode) {
   const auto uri = ParseUri(configuration.Get(keys::kDefaultFs).value_or(""));
   if (!uri.ok()) return false;
@@ -163,7 +132,7 @@ bool IsDefaultFileSystem(const Configuration& configuration, const RpcAddress& n
 
 StatusOr<std::vector<RpcAddress>> NameNodesOf(const Configuration& configuration,
                                               const std::string& authority) {
-  return AddressesOf(configuration, authority, "dfs.namenode.rpc-address", kDefaultNameNodePort);
+  return NameNodeAddresses(configuration, authority, NameNodePort::kRpc);
 }
 
 StatusOr<ClientOptions> ReadClientOptions(const Configuration& configuration,
@@ -180,15 +149,12 @@ StatusOr<ClientOptions> ReadClientOptions(const Configuration& configuration,
     return InvalidArgumentError("not the URI of an HDFS (hdfs://host:port): " + text);
   }
   options.uri = parts.scheme + "://" + parts.authority;
-  ASSIGN_OR_RETURN(options.namenodes,
-                   over_http ? AddressesOf(configuration, parts.authority,
-                                           "dfs.namenode.http-address", kDefaultNameNodeHttpPort)
-                             : NameNodesOf(configuration, parts.authority));
-
-  options.user = user;
-  if (options.user.empty()) {
-    ASSIGN_OR_RETURN(options.user, CurrentUserName());
-  }
+  const NameNodePort port = over_http ? NameNodePort::kHttp : NameNodePort::kRpc;
+  ASSIGN_OR_RETURN(options.namenodes, NameNodeAddresses(configuration, parts.authority, port));
+  ASSIGN_OR_RETURN(const RpcIdentity identity,
+                   LogInTo(configuration, parts.authority, options.namenodes, user));
+  options.user = identity.user;
+  options.login = identity.login;
   ASSIGN_OR_RETURN(options.home_prefix, configuration.Get(keys::kUserHomePrefix));
   RETURN_IF_ERROR(ReadTransfer(configuration, &options));
   RETURN_IF_ERROR(ReadWriting(configuration, &options));

@@ -22,6 +22,7 @@ enum class ReplacePolicy : uint8_t { kNever, kDefault, kAlways };
 struct ClientOptions {
   std::string uri;                    // "hdfs://host:8020" or "hdfs://nameservice", without a path
   std::string user;                   // short name
+  Login login;                        // empty: the name is enough
   std::string home_prefix = "/user";  // the user's home is below it, by name
   std::vector<RpcAddress> namenodes;  // For a webhdfs:// URI these are HTTP addresses.
   RpcClientOptions rpc;
@@ -56,9 +57,11 @@ struct ClientOptions {
   Duration block_acquire_delay = std::chrono::seconds(3);
   int32_t prefetch_blocks = 10;
   bool composite_checksum = false;
+
+  RpcIdentity identity() const { return {.user = user, .login = login}; }
 };
 
-// `uri` empty: fs.defaultFS; `user` empty: HADOOP_USER_NAME, else the process's user.
+// `uri` empty: fs.defaultFS; `user` empty: whoever is logged in (common/rpc/login.h).
 // kInvalidArgument naming the key or the URI that does not fit.
 StatusOr<ClientOptions> ReadClientOptions(const Configuration& configuration,
                                           const std::string& uri, const std::string& user);

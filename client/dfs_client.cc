@@ -84,7 +84,7 @@ std::shared_ptr<DfsClient> DfsClient::Make(ClientOptions options) {
   context->rpc = std::make_unique<RpcClient>(context->options.rpc);
   RpcServiceOptions service;
   service.addresses = context->options.namenodes;
-  service.identity.user = context->options.user;
+  service.identity = context->options.identity();
   service.retry = context->options.retry;
   service.server_name = "NameNode";
   context->namenode = MakeClientProtocolStub(context->rpc.get(), std::move(service));

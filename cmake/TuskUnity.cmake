@@ -66,6 +66,7 @@ tusk_unit(unit_webhdfs_server COLD common_browser_guard common_webhdfs_request)
 tusk_unit(unit_grpc WARM common_grpc common_grpc_datanode_link)
 tusk_unit(unit_hdfs_rpc WARM common_rpc_hdfs common_rpc_recovery_admin common_rpc_worker_admin)
 tusk_units(WARM common_rpc common_json common_security common_kv common_grpc_transport client)
+tusk_units(COLD common_login common_server_security proto_tusk_tokens)
 tusk_units(COLD common_hosts common_webhdfs common_archive common_rpc_events common_rpc_reconfigurer libhdfs)
 
 tusk_unit(unit_namenode_calls WARM namenode_rpc namenode_link)

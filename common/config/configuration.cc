@@ -16,6 +16,7 @@
 #include "common/config/hadoop_xml.h"
 #include "common/config/key_suffix.h"
 #include "common/config/namenode_keys.h"
+#include "common/config/security_keys.h"
 
 namespace tusk {
 
@@ -322,10 +323,16 @@ std::map<std::string, std::string> Configuration::All() const {
 }
 
 Status CheckAuthentication(const Configuration& configuration) {
+  ASSIGN_OR_RETURN(const bool secure, configuration.Get(keys::kSecureMode));
+  ASSIGN_OR_RETURN(const bool encrypts, configuration.Get(keys::kEncryption));
+  if (encrypts && !secure) {
+    return InvalidArgumentError("tusk.security.encryption needs tusk.security.enabled=true");
+  }
   ASSIGN_OR_RETURN(const std::string method, configuration.Get(keys::kAuthentication));
-  if (method == "simple") return Status::Ok();
-  return UnimplementedError("hadoop.security.authentication is " + method +
-                            ": nothing but simple is supported yet");
+  if (EqualsIgnoringCase(method, "simple")) return Status::Ok();
+  return UnimplementedError(
+      "hadoop.security.authentication is " + method +
+      ": nothing but simple is supported yet; for tokens, set tusk.security.enabled");
 }
 
 Status CheckDaemonSecurity(const Configuration& configuration) {

@@ -57,7 +57,9 @@ inline constexpr StringKey kUmask{
 inline constexpr StringKey kAuthentication{
     .name = "hadoop.security.authentication",
     .fallback = "simple",
-    .doc = "simple: the client names its user. Others are not supported yet."};
+    .doc =
+        "Only simple is supported. A secure cluster spells it SIMPLE, which makes hdfs-native use "
+        "its tokens."};
 inline constexpr BoolKey kAuthorization{.name = "hadoop.security.authorization",
                                         .fallback = false,
                                         .doc = "Whether the NameNode obeys hadoop-policy.xml."};

@@ -11,8 +11,10 @@
 #include <system_error>
 
 #include "common/base/log.h"
+#include "common/base/web_url.h"
 #include "common/concurrent/start_thread.h"
 #include "common/config/core_keys.h"
+#include "common/config/security_keys.h"
 #include "common/config/site_warnings.h"
 #include "common/fault/fault_point.h"
 #include "common/fault/partition.h"
@@ -68,6 +70,9 @@ Status RunDaemon(const DaemonArguments& arguments, const DaemonProgram& program)
   ArgumentsOfProcess() = arguments;
   ASSIGN_OR_RETURN(const Configuration conf, ReloadConfiguration());
   if (!arguments.config_dir.empty()) TellChildren(arguments.config_dir);
+  // Commands such as -format call other daemons too.
+  ASSIGN_OR_RETURN(const bool encrypts, conf.Get(keys::kEncryption));
+  SetEncryptsTraffic(encrypts);
   return program.run(conf, arguments.rest);
 }
 

@@ -12,7 +12,7 @@ endif()
 
 tusk_library(
   common_grpc
-  SRCS channel.cc cluster_secret.cc message.cc server.cc status_bridge.cc stream.cc
+  SRCS channel.cc message.cc server.cc status_bridge.cc stream.cc
   DEPS common_base common_concurrent common_net common_security protobuf::libprotobuf-lite
        common_grpc_transport)
 # What DataNode and NameNode say to each other, as bytes; apart, as YARN's daemons do not need it.
@@ -20,5 +20,5 @@ tusk_library(
   common_grpc_datanode_link SRCS datanode_link_codec.cc
   DEPS common_grpc common_protocol proto_tusk_datanode_link)
 tusk_test(
-  common_grpc_test SRCS cluster_secret_test.cc datanode_link_codec_test.cc stream_test.cc grpc_test.cc
+  common_grpc_test SRCS datanode_link_codec_test.cc stream_test.cc grpc_test.cc
   DEPS common_grpc common_grpc_datanode_link common_testing LABELS unit)

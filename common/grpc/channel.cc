@@ -8,6 +8,7 @@
 #include "common/concurrent/mutex.h"
 #include "common/concurrent/notification.h"
 #include "common/fault/partition.h"
+#include "common/grpc/link_certificate.h"
 #include "common/grpc/message.h"
 
 namespace tusk {
@@ -49,7 +50,8 @@ GrpcChannel::GrpcChannel(Options options, ClusterSecret secret, const Clock* clo
       secret_(std::move(secret)),
       clock_(clock),
       executor_(executor),
-      wire_(DialWire(options_.target.c_str(), options_.local_address.c_str())),
+      wire_(DialWire(options_.target.c_str(), options_.local_address.c_str(),
+                     LinkCertificate(secret_).texts())),
       open_(std::make_shared<OpenStreams>()) {}
 
 GrpcChannel::~GrpcChannel() {

@@ -21,9 +21,9 @@
 #include "common/base/clock.h"
 #include "common/base/status.h"
 #include "common/concurrent/executor.h"
-#include "common/grpc/cluster_secret.h"
 #include "common/grpc/stream.h"
 #include "common/grpc/transport.h"
+#include "common/security/cluster_secret.h"
 
 namespace tusk {
 

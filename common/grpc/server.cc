@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "common/base/log.h"
+#include "common/grpc/link_certificate.h"
 #include "common/grpc/message.h"
 #include "common/net/own_host.h"
 
@@ -56,14 +57,15 @@ StatusOr<std::unique_ptr<GrpcServer>> GrpcServer::Start(Options options, GrpcSer
                                                         ClusterSecret secret, const Clock* clock,
                                                         Executor* executor) {
   const HostPort where{options.host, options.port};
+  const LinkCertificate certificate(secret);
   std::unique_ptr<GrpcServer> server(
       new GrpcServer(std::move(options), std::move(services), std::move(secret), clock, executor));
   for (int attempt = 1; server->listener_ == nullptr; ++attempt) {
     ASSIGN_OR_RETURN(const std::vector<std::string> free, FreeAddresses(where));
     std::vector<const char*> addresses;
     for (const std::string& address : free) addresses.push_back(address.c_str());
-    server->listener_.reset(
-        ListenWire(addresses.data(), static_cast<int>(addresses.size()), server.get()));
+    server->listener_.reset(ListenWire(addresses.data(), static_cast<int>(addresses.size()),
+                                       server.get(), certificate.texts()));
     if (server->listener_ == nullptr && (where.port != 0 || attempt == kListenAttempts)) {
       return UnavailableError("cannot listen on " + where.ToString());
     }
@@ -86,9 +88,10 @@ StatusOr<std::unique_ptr<GrpcServer>> GrpcServer::StartWithoutPort(GrpcServices 
                                                                    ClusterSecret secret,
                                                                    const Clock* clock,
                                                                    Executor* executor) {
+  const LinkCertificate certificate(secret);
   std::unique_ptr<GrpcServer> server(
       new GrpcServer({}, std::move(services), std::move(secret), clock, executor));
-  server->listener_.reset(ListenWire(nullptr, 0, server.get()));
+  server->listener_.reset(ListenWire(nullptr, 0, server.get(), certificate.texts()));
   if (server->listener_ == nullptr) return UnavailableError("the gRPC server does not start");
   return server;
 }

@@ -28,10 +28,10 @@
 #include "common/base/status.h"
 #include "common/concurrent/executor.h"
 #include "common/concurrent/mutex.h"
-#include "common/grpc/cluster_secret.h"
 #include "common/grpc/stream.h"
 #include "common/grpc/transport.h"
 #include "common/net/socket.h"
+#include "common/security/cluster_secret.h"
 
 namespace tusk {
 

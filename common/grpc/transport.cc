@@ -234,9 +234,23 @@ const grpc_socket_mutator_vtable kLocalAddressHooks = {
       return static_cast<LocalAddress*>(m)->Bind(info->fd);
     }};
 
+std::shared_ptr<grpc::ChannelCredentials> ChannelCredentials(WireTls tls) {
+  if (*tls.authority == '\0') return grpc::InsecureChannelCredentials();
+  return grpc::SslCredentials({tls.authority, tls.private_key, tls.certificate});
+}
+
+std::shared_ptr<grpc::ServerCredentials> ServerCredentials(WireTls tls) {
+  if (*tls.authority == '\0') return grpc::InsecureServerCredentials();
+  grpc::SslServerCredentialsOptions options(
+      GRPC_SSL_REQUEST_AND_REQUIRE_CLIENT_CERTIFICATE_AND_VERIFY);
+  options.pem_root_certs = tls.authority;
+  options.pem_key_cert_pairs.push_back({tls.private_key, tls.certificate});
+  return grpc::SslServerCredentials(options);
+}
+
 class ChannelImpl final : public WireChannel {
  public:
-  ChannelImpl(const char* target, const char* local_address) {
+  ChannelImpl(const char* target, const char* local_address, WireTls tls) {
     grpc::ChannelArguments args;
     args.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, 100);
     args.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, 1000);
@@ -254,7 +268,8 @@ class ChannelImpl final : public WireChannel {
       grpc_socket_mutator_init(mutator, &kLocalAddressHooks);
       args.SetSocketMutator(mutator);
     }
-    channel_ = grpc::CreateCustomChannel(target, grpc::InsecureChannelCredentials(), args);
+    args.SetSslTargetNameOverride(WireTls::kHost);
+    channel_ = grpc::CreateCustomChannel(target, ChannelCredentials(tls), args);
     stub_ = std::make_shared<grpc::GenericStub>(channel_);
   }
 
@@ -274,17 +289,16 @@ class ChannelImpl final : public WireChannel {
 
 class ListenerImpl final : public WireListener, private grpc::CallbackGenericService {
  public:
-  ListenerImpl(const char* const* addresses, int count, WireAcceptor* acceptor)
+  ListenerImpl(const char* const* addresses, int count, WireAcceptor* acceptor, WireTls tls)
       : acceptor_(acceptor) {
     grpc::ServerBuilder builder;
     for (int i = 0; i < count; ++i) {
-      builder.AddListeningPort(addresses[i], grpc::InsecureServerCredentials(),
-                               i == 0 ? &port_ : nullptr);
+      builder.AddListeningPort(addresses[i], ServerCredentials(tls), i == 0 ? &port_ : nullptr);
     }
     if (count == 0) {
       adopter_ = builder.experimental().AddExternalConnectionAcceptor(
           grpc::ServerBuilder::experimental_type::ExternalConnectionType::FROM_FD,
-          grpc::InsecureServerCredentials());
+          ServerCredentials(tls));
     }
     builder.AddChannelArgument(GRPC_ARG_ALLOW_REUSEPORT, 0);  // a port in use is an error
     builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIME_MS, 10000);
@@ -347,12 +361,13 @@ GrpcLife::~GrpcLife() {
   grpc_shutdown_blocking();
 }
 
-WireChannel* DialWire(const char* target, const char* local_address) {
-  return new ChannelImpl(target, local_address);
+WireChannel* DialWire(const char* target, const char* local_address, WireTls tls) {
+  return new ChannelImpl(target, local_address, tls);
 }
 
-WireListener* ListenWire(const char* const* addresses, int count, WireAcceptor* acceptor) {
-  auto listener = std::make_unique<ListenerImpl>(addresses, count, acceptor);
+WireListener* ListenWire(const char* const* addresses, int count, WireAcceptor* acceptor,
+                         WireTls tls) {
+  auto listener = std::make_unique<ListenerImpl>(addresses, count, acceptor, tls);
   return listener->started() ? listener.release() : nullptr;
 }
 

@@ -18,6 +18,15 @@ class GrpcLife {
   GrpcLife& operator=(const GrpcLife&) = delete;
 };
 
+// The PEM texts for mutual TLS; all are "" without it. Holding a certificate of this authority is
+// what admits a peer, so all certificates name one host.
+struct WireTls {
+  static constexpr const char* kHost = "tusk.internal";
+  const char* authority;
+  const char* certificate;
+  const char* private_key;
+};
+
 // A connection to one server, made when first needed and made again when it breaks (back-off 100 ms
 // to 1 s, keepalive 10 s / 5 s, no proxies).
 class WireChannel {
@@ -29,7 +38,7 @@ class WireChannel {
 
 // `target`: "host:port". `local_address`: the address sockets are bound to, as text; "" for any.
 // The caller owns the result.
-WireChannel* DialWire(const char* target, const char* local_address);
+WireChannel* DialWire(const char* target, const char* local_address, WireTls tls);
 
 struct IncomingCall {
   const char* method;
@@ -58,6 +67,7 @@ class WireListener {
 
 // `addresses`: "127.0.0.1:8021", as text; port() is the first one's. nullptr when one of them
 // cannot be bound. Without any it serves what it is given by Adopt. The caller owns the result.
-WireListener* ListenWire(const char* const* addresses, int count, WireAcceptor* acceptor);
+WireListener* ListenWire(const char* const* addresses, int count, WireAcceptor* acceptor,
+                         WireTls tls);
 
 }  // namespace tusk

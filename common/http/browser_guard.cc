@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/text.h"
+#include "common/base/web_url.h"
 #include "common/config/configuration.h"
 #include "common/config/http_keys.h"
 
@@ -39,7 +40,7 @@ bool MatchesAny(const SharedPatterns& patterns, const std::string& text) {
 }
 
 bool HasForeignOrigin(const HttpRequest& request) {
-  const std::string own = "http://" + std::string(request.headers.Get("Host"));
+  const std::string own = WebUrl(request.headers.Get("Host"));
   return request.headers.Has("Origin") && !EqualsIgnoringCase(request.headers.Get("Origin"), own);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <initializer_list>
 
+#include "common/base/web_url.h"
 #include "common/config/configuration.h"
 #include "common/config/core_keys.h"
 #include "common/config/engine_keys.h"
@@ -70,7 +71,7 @@ std::string PageUrl(HostPort web, const HttpRequest& request, std::string_view p
   if (IsAnyHost(web.host) || (IsLoopbackHost(web.host) && !IsLoopbackHost(visited))) {
     web.host = visited;
   }
-  return "http://" + web.ToString() + std::string(path);
+  return WebUrl(web.ToString()) + std::string(path);
 }
 
 }  // namespace
@@ -146,8 +147,8 @@ PageHeader ClusterLinks::Header(const HttpRequest& request, ClusterPart current)
     // Each ResourceManager has a link too. The one that the visitor came through is known to be up.
     const auto visited = std::ranges::find_if(resource_managers_, [&](const Master& one) {
       const std::string url = PageUrl(one.web, request, "");
-      return url == "http://" + std::string(request.headers.Get("Host")) ||
-             url == "http://" + std::string(request.headers.Get("X-Forwarded-Host"));
+      return url == WebUrl(request.headers.Get("Host")) ||
+             url == WebUrl(request.headers.Get("X-Forwarded-Host"));
     });
     const Master& near =
         visited != resource_managers_.end() ? *visited : resource_managers_.front();

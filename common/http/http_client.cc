@@ -42,6 +42,17 @@ bool IsSuccess(int status) {
 
 }  // namespace
 
+StatusOr<Socket> ConnectForHttp(const HostPort& server, const HttpClientOptions& options) {
+  const ConnectOptions connect{.timeout = options.connect_timeout,
+                               .source_address = options.source_address};
+  ASSIGN_OR_RETURN(Socket socket, Socket::Connect(server, connect));
+  if (options.tls) {
+    const std::string expected_host = options.checks_certificate ? server.host : "";
+    RETURN_IF_ERROR(socket.StartTls(expected_host, Deadline::After(options.connect_timeout)));
+  }
+  return socket;
+}
+
 HttpClient::HttpClient(const HttpClientOptions& options) : options_(options) {}
 
 HttpClient::~HttpClient() = default;
@@ -92,10 +103,7 @@ StatusOr<Socket> HttpClient::Take(const HostPort& server, bool* reused) {
     *reused = true;
     return socket;
   }
-  ConnectOptions options;
-  options.timeout = options_.connect_timeout;
-  options.source_address = options_.source_address;
-  return Socket::Connect(server, options);
+  return ConnectForHttp(server, options_);
 }
 
 void HttpClient::Keep(const HostPort& server, Socket socket) {

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "common/base/status.h"
+#include "common/base/web_url.h"
 #include "common/concurrent/mutex.h"
 #include "common/http/http_message.h"
 #include "common/net/socket.h"
@@ -29,7 +30,12 @@ struct HttpClientOptions {
   size_t max_body_bytes = 64 << 20;  // of answers that are not streamed
   int max_idle_per_host = 4;
   Duration answer_timeout = Duration::max();  // Bounds an answer that keeps trickling in.
+  bool tls = EncryptsTraffic();
+  bool checks_certificate = true;
 };
+
+// Connects, and does the handshake of TLS if the options ask for it.
+StatusOr<Socket> ConnectForHttp(const HostPort& server, const HttpClientOptions& options);
 
 struct HttpClientRequest {
   std::string method = "GET";

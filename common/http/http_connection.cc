@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "common/base/log.h"
+#include "common/net/tls.h"
 
 namespace tusk {
 
@@ -55,13 +56,32 @@ int StatusOfBadRequest(const Status& status) {
 HttpConnection::HttpConnection(Socket socket, const HttpServerOptions& options)
     : options_(options),
       socket_(std::move(socket)),
+      awaits_tls_(options.tls),
       give_up_at_(Clock::Real()->Now() + options.idle_timeout) {}
 
 HttpConnection::~HttpConnection() {
   if (response_.receiver != nullptr) response_.receiver->Finish(CancelledError("the server stops"));
 }
 
+StatusOr<bool> HttpConnection::StartTls() {
+  char first = 0;
+  ASSIGN_OR_RETURN(const std::optional<size_t> peeked, socket_.stream().Peek(&first, 1));
+  if (!peeked.has_value()) return false;
+  if (first != kTlsHandshakeByte) {
+    // Closing with unread input would reset the connection, and the client would miss the answer.
+    RETURN_IF_ERROR(ReceiveReady().status());
+    return InvalidArgumentError("this cluster encrypts its traffic: use https:// or swebhdfs://");
+  }
+  socket_.stream().Encrypt(MakeTlsServer());
+  awaits_tls_ = false;
+  return true;
+}
+
 StatusOr<bool> HttpConnection::ReadHeader() {
+  if (awaits_tls_) {
+    ASSIGN_OR_RETURN(const bool started, StartTls());
+    if (!started) return false;
+  }
   if (parser_ == nullptr) {
     parser_ =
         std::make_unique<MessageParser>(MessageParser::Kind::kRequest, options_.max_header_bytes);
@@ -77,13 +97,13 @@ StatusOr<bool> HttpConnection::ReadHeader() {
       held_.erase(0, taken);
       if (parser_->header_done()) return true;
     }
-    const ssize_t got = ::recv(socket_.fd(), buffer, sizeof buffer, MSG_DONTWAIT);
-    if (got < 0 && (errno == EAGAIN || errno == EINTR)) return false;
-    if (got <= 0 && request_begun_) {
+    const std::optional<size_t> got = socket_.stream().Receive(buffer, sizeof buffer).value_or(0);
+    if (!got.has_value()) return false;
+    if (got == 0 && request_begun_) {
       return InvalidArgumentError("the connection ended in the middle of a request");
     }
-    if (got <= 0) return UnavailableError("the client has gone");
-    held_.append(buffer, static_cast<size_t>(got));
+    if (got == 0) return UnavailableError("the client has gone");
+    held_.append(buffer, *got);
   }
 }
 
@@ -194,9 +214,8 @@ char* HttpConnection::Buffer() {
 }
 
 StatusOr<std::string_view> HttpConnection::ReceiveReady() {
-  const ssize_t got = ::recv(fd(), Buffer(), kStreamBufferBytes, MSG_DONTWAIT);
-  if (got > 0) return std::string_view(Buffer(), static_cast<size_t>(got));
-  if (got < 0 && (errno == EAGAIN || errno == EINTR)) return std::string_view();
+  const Received got = socket_.stream().Receive(Buffer(), kStreamBufferBytes);
+  if (got.ok() && *got != 0) return std::string_view(Buffer(), got->value_or(0));
   return UnavailableError("the client has gone or fallen silent in the middle of its request");
 }
 
@@ -259,23 +278,17 @@ std::string HttpConnection::Header(int64_t length) const {
 }
 
 bool HttpConnection::SendStep() {
-  std::array<iovec, 3> parts;
-  std::ranges::transform(unsent_, parts.begin(), [](std::string_view part) {
-    return iovec{const_cast<char*>(part.data()), part.size()};
-  });
-  const msghdr message{.msg_iov = parts.data(), .msg_iovlen = parts.size()};
-  const ssize_t sent = ::sendmsg(fd(), &message, MSG_DONTWAIT | MSG_NOSIGNAL);
-  if (sent < 0 && (errno == EAGAIN || errno == EINTR)) return false;
-  if (sent < 0) {
-    EndSending(ErrnoError("send", errno));
+  const StatusOr<size_t> sent = socket_.stream().Send(unsent_);
+  if (!sent.ok()) {
+    EndSending(sent.status());
     return true;
   }
-  auto left = static_cast<size_t>(sent);
+  size_t left = *sent;
   for (std::string_view& part : unsent_) {
     const size_t count = std::min(left, part.size());
     part.remove_prefix(count);
     left -= count;
-    if (!part.empty()) return true;
+    if (!part.empty()) return *sent > 0;
   }
   if (const StatusOr<bool> more = FetchPiece(); !more.value_or(false)) EndSending(more.status());
   return true;

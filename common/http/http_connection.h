@@ -59,6 +59,8 @@ class HttpConnection final : public HttpBodyReader {
  private:
   enum class Phase : uint8_t { kBetweenAnswers, kReceiving, kSending, kDraining };
 
+  // Returns false until the first byte has come.
+  StatusOr<bool> StartTls();
   Status SendContinue();
   Status FillBody();
   // Each step returns false if the socket was not ready for it.
@@ -80,6 +82,7 @@ class HttpConnection final : public HttpBodyReader {
 
   const HttpServerOptions& options_;
   Socket socket_;
+  bool awaits_tls_;
   std::string held_;  // received, not yet parsed
   std::unique_ptr<MessageParser> parser_;
   bool request_begun_ = false;  // its first byte is there

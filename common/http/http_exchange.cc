@@ -8,9 +8,7 @@ namespace tusk {
 
 StatusOr<std::unique_ptr<HttpExchange>> HttpExchange::Connect(const HostPort& server,
                                                               const HttpClientOptions& options) {
-  ASSIGN_OR_RETURN(Socket socket,
-                   Socket::Connect(server, {.timeout = options.connect_timeout,
-                                            .source_address = options.source_address}));
+  ASSIGN_OR_RETURN(Socket socket, ConnectForHttp(server, options));
   return std::unique_ptr<HttpExchange>(new HttpExchange(std::move(socket), server, options));
 }
 

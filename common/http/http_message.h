@@ -13,6 +13,8 @@
 #include "common/base/status.h"
 #include "common/http/router.h"
 #include "common/net/socket.h"
+#include "common/protocol/token.h"
+#include "common/security/user.h"
 
 namespace tusk {
 
@@ -51,6 +53,10 @@ struct HttpRequest {
   HttpBodyReader* body_reader = nullptr;  // for routes that do
   SocketAddress peer;
   SocketAddress local;
+  // In secure mode, on routes for users: the caller, with groups, and the token of that login. A
+  // browser does not hold the token, so no answer to one may contain it.
+  std::optional<User> user;
+  Token token;
 
   // The first of that name; "" when absent. Names compare without case, as WebHDFS's do.
   std::string_view Query(std::string_view name) const;

@@ -35,11 +35,12 @@ class HttpServer::Impl {
   explicit Impl(const HttpServerOptions& options) : options_(options) {}
   ~Impl() { Stop(); }
 
-  void Route(std::string method, std::string_view pattern, HttpHandler handler, HttpBody body,
-             bool relays) {
+  void Route(std::string method, std::string_view pattern, Access access, HttpHandler handler,
+             HttpBody body, bool relays) {
+    std::string name = method + " " + std::string(pattern);
     const int index = router_.Add(std::move(method), pattern);
     CHECK_EQ(index, static_cast<int>(handlers_.size()));
-    handlers_.push_back({std::move(handler), body, relays});
+    handlers_.push_back({std::move(handler), body, relays, access, std::move(name)});
   }
 
   void WrapHandlers(const Wrapper& around) {
@@ -50,6 +51,7 @@ class HttpServer::Impl {
     }
   }
 
+  void SetAuthenticator(Authenticator authenticator) { authenticator_ = std::move(authenticator); }
   Status Start();
   void Stop() EXCLUDES(mu_);
   int port() const { return port_; }
@@ -61,6 +63,8 @@ class HttpServer::Impl {
     HttpHandler handle;
     HttpBody body;
     bool relays;
+    Access access;
+    std::string name;
   };
 
   void Run();
@@ -89,6 +93,7 @@ class HttpServer::Impl {
   const HttpServerOptions options_;
   Router router_;
   std::vector<Handler> handlers_;
+  Authenticator authenticator_;
 
   // Since Start.
   int port_ = 0;
@@ -114,6 +119,9 @@ class HttpServer::Impl {
 Status HttpServer::Impl::Start() {
   ASSIGN_OR_RETURN(listeners_, ListenOnEach(options_.bind));
   port_ = listeners_.front().port();
+  for (const Handler& route : handlers_) {
+    LOG_DEBUG("access rule port={} http {} {}", port_, route.name, AccessName(route.access));
+  }
   epoll_.Reset(::epoll_create1(EPOLL_CLOEXEC));
   wake_.Reset(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
   if (!epoll_.valid() || !wake_.valid()) return ErrnoError("http server", errno);
@@ -226,7 +234,9 @@ void HttpServer::Impl::Wait(ConnectionPtr connection, Next next) {
     --connections_;
     return;
   }
-  const bool has_bytes = next == Next::kRequest && connection->has_bytes();
+  const bool has_bytes =
+      (next == Next::kRequest && connection->has_bytes()) ||
+      (next != Next::kWritable && connection->socket().stream().has_buffered_input());
   idle_[fd] = std::move(connection);
   if (has_bytes) Ready(fd);
 }
@@ -344,6 +354,10 @@ HttpResponse HttpServer::Impl::Handle(HttpConnection& connection, HttpRequest& r
   }
   request.parameters = match.parameters;
   const Handler& handler = handlers_[static_cast<size_t>(match.route)];
+  if (authenticator_ != nullptr) {
+    std::optional<HttpResponse> refusal = authenticator_(handler.access, request);
+    if (refusal.has_value()) return *std::move(refusal);
+  }
   if (handler.body == HttpBody::kStream) {
     request.body_reader = &connection;
   } else if (const Status read = connection.ReadWholeBody(&request.body); !read.ok()) {
@@ -357,18 +371,22 @@ HttpServer::HttpServer(const HttpServerOptions& options) : impl_(std::make_uniqu
 
 HttpServer::~HttpServer() = default;
 
-void HttpServer::Route(std::string method, std::string_view pattern, HttpHandler handler,
-                       HttpBody body) {
-  impl_->Route(std::move(method), pattern, std::move(handler), body, /*relays=*/false);
+void HttpServer::Route(std::string method, std::string_view pattern, Access access,
+                       HttpHandler handler, HttpBody body) {
+  impl_->Route(std::move(method), pattern, access, std::move(handler), body, /*relays=*/false);
 }
 
-void HttpServer::RouteRelay(std::string method, std::string_view pattern, HttpHandler handler,
-                            HttpBody body) {
-  impl_->Route(std::move(method), pattern, std::move(handler), body, /*relays=*/true);
+void HttpServer::RouteRelay(std::string method, std::string_view pattern, Access access,
+                            HttpHandler handler, HttpBody body) {
+  impl_->Route(std::move(method), pattern, access, std::move(handler), body, /*relays=*/true);
 }
 
 void HttpServer::WrapHandlers(const Wrapper& around) {
   impl_->WrapHandlers(around);
+}
+
+void HttpServer::SetAuthenticator(Authenticator authenticator) {
+  impl_->SetAuthenticator(std::move(authenticator));
 }
 
 Status HttpServer::Start() {
@@ -384,11 +402,11 @@ int HttpServer::port() const {
 }
 
 void AddMetricsRoutes(HttpServer* server, const MetricsRegistry* registry) {
-  server->Route("GET", "/jmx", [registry](HttpRequest& request) {
+  server->Route("GET", "/jmx", Access::kUser, [registry](HttpRequest& request) {
     const auto json = JmxJson(*registry, request.Query("qry"), request.Query("get"));
     return json.ok() ? HttpResponse::Json(*json) : HttpResponse::Error(json.status());
   });
-  server->Route("GET", "/prom", [registry](HttpRequest&) {
+  server->Route("GET", "/prom", Access::kUser, [registry](HttpRequest&) {
     HttpResponse response = HttpResponse::Text(200, PrometheusText(registry->Read()));
     response.content_type = std::string(kPrometheusContentType);
     return response;

@@ -16,8 +16,10 @@
 #include <string_view>
 
 #include "common/base/status.h"
+#include "common/base/web_url.h"
 #include "common/http/http_message.h"
 #include "common/metrics/registry.h"
+#include "common/security/access.h"
 
 namespace tusk {
 
@@ -29,6 +31,7 @@ struct HttpServerOptions {
   int max_connections = 1024;       // more are closed at once
   Duration idle_timeout = std::chrono::seconds(60);
   Duration send_timeout = std::chrono::seconds(60);
+  bool tls = EncryptsTraffic();  // Requests in plain are then refused.
 };
 
 enum class HttpBody : uint8_t {
@@ -46,16 +49,22 @@ class HttpServer {
   HttpServer& operator=(const HttpServer&) = delete;
 
   // Before Start. Patterns as in router.h.
-  void Route(std::string method, std::string_view pattern, HttpHandler handler,
+  void Route(std::string method, std::string_view pattern, Access access, HttpHandler handler,
              HttpBody body = HttpBody::kWhole);
   // As Route, for a handler that waits for other servers. Such handlers share kRelayThreads threads
   // of their own, made at the first request, so that they hold up no other route.
   static constexpr int kRelayThreads = 24;
-  void RouteRelay(std::string method, std::string_view pattern, HttpHandler handler,
+  void RouteRelay(std::string method, std::string_view pattern, Access access, HttpHandler handler,
                   HttpBody body = HttpBody::kWhole);
   // Puts `around` before each route there is by now. It calls the route's handler, or answers itself.
   using Wrapper = std::function<HttpResponse(HttpRequest& request, const HttpHandler& handler)>;
   void WrapHandlers(const Wrapper& around);
+
+  // For secure mode, before Start. `authenticator` sees each request before its body is read, with what
+  // its route has declared. It sets the request's user, or returns the answer that refuses it.
+  using Authenticator =
+      std::function<std::optional<HttpResponse>(Access access, HttpRequest& request)>;
+  void SetAuthenticator(Authenticator authenticator);
 
   // kAlreadyExists naming the process that holds the port.
   Status Start();

@@ -25,13 +25,13 @@ class HttpTest : public testing::Test {
   void StartServer(HttpServerOptions options = {}) {
     options.threads = 2;
     server_ = std::make_unique<HttpServer>(options);
-    server_->Route("GET", "/hello", [](HttpRequest& request) {
+    server_->Route("GET", "/hello", Access::kPublic, [](HttpRequest& request) {
       return HttpResponse::Text(200, "hello " + std::string(request.Query("name")));
     });
-    server_->Route("POST", "/echo",
+    server_->Route("POST", "/echo", Access::kPublic,
                    [](HttpRequest& request) { return HttpResponse::Text(201, request.body); });
     server_->Route(
-        "PUT", "/count/{name}",
+        "PUT", "/count/{name}", Access::kPublic,
         [](HttpRequest& request) {
           int64_t total = 0;
           char buffer[10'000];
@@ -45,9 +45,9 @@ class HttpTest : public testing::Test {
         },
         HttpBody::kStream);
     server_->Route(
-        "PUT", "/refuse", [](HttpRequest&) { return HttpResponse::Text(403, "no"); },
-        HttpBody::kStream);
-    server_->Route("GET", "/numbers", [](HttpRequest&) {
+        "PUT", "/refuse", Access::kPublic,
+        [](HttpRequest&) { return HttpResponse::Text(403, "no"); }, HttpBody::kStream);
+    server_->Route("GET", "/numbers", Access::kPublic, [](HttpRequest&) {
       auto next = std::make_shared<int>(0);
       return HttpResponse::Stream(
           [next]() -> StatusOr<std::string> {
@@ -55,7 +55,7 @@ class HttpTest : public testing::Test {
           },
           "text/plain");
     });
-    server_->Route("GET", "/broken", [](HttpRequest&) {
+    server_->Route("GET", "/broken", Access::kPublic, [](HttpRequest&) {
       auto first = std::make_shared<bool>(true);
       return HttpResponse::Stream(
           [first]() -> StatusOr<std::string> {
@@ -171,7 +171,7 @@ TEST_F(HttpTest, FileRangesAreSentInOrder) {
   std::ofstream(dir.File("f")) << "0123456789";
   HttpServerOptions options;
   server_ = std::make_unique<HttpServer>(options);
-  server_->Route("GET", "/file", [&](HttpRequest&) {
+  server_->Route("GET", "/file", Access::kPublic, [&](HttpRequest&) {
     const auto file = std::make_shared<Fd>(::open(dir.File("f").c_str(), O_RDONLY | O_CLOEXEC));
     HttpResponse response;
     response.files = {{file->get(), 2, 3, file}, {file->get(), 0, 1, file}};

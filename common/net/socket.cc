@@ -15,6 +15,7 @@
 #include "common/fault/fault_point.h"
 #include "common/fault/partition.h"
 #include "common/net/own_host.h"
+#include "common/net/tls.h"
 
 namespace tusk {
 
@@ -86,6 +87,10 @@ StatusOr<Socket> ConnectTo(const SocketAddress& address, const ConnectOptions& o
   return Socket(std::move(fd), peer);
 }
 
+bool IsAbstract(const std::string& unix_path) {
+  return unix_path.starts_with('@');
+}
+
 StatusOr<sockaddr_un> UnixAddress(const std::string& path) {
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
@@ -95,6 +100,7 @@ StatusOr<sockaddr_un> UnixAddress(const std::string& path) {
                                 " are possible");
   }
   std::copy(path.begin(), path.end(), address.sun_path);
+  if (IsAbstract(path)) address.sun_path[0] = '\0';
   return address;
 }
 
@@ -122,7 +128,8 @@ int Deadline::PollMillis() const {
   return static_cast<int>(std::min<int64_t>(millis, 1'000'000'000));
 }
 
-Socket::Socket(Fd fd, std::string peer) : fd_(std::move(fd)), peer_(std::move(peer)) {
+Socket::Socket(Fd fd, std::string peer)
+    : fd_(std::move(fd)), stream_(fd_.get()), peer_(std::move(peer)) {
   const int flags = ::fcntl(fd_.get(), F_GETFL);
   if (flags >= 0 && (flags & O_NONBLOCK) == 0) ::fcntl(fd_.get(), F_SETFL, flags | O_NONBLOCK);
   if (peer_.empty()) {
@@ -150,6 +157,16 @@ StatusOr<Socket> Socket::ConnectUnix(const std::string& path, Duration timeout) 
   const auto* const raw = reinterpret_cast<const sockaddr*>(&address);
   RETURN_IF_ERROR(FinishConnect(fd, raw, sizeof address, Deadline::After(timeout), path));
   return Socket(std::move(fd), path);
+}
+
+Status Socket::StartTls(const std::string& host, const Deadline& deadline) {
+  stream_.Encrypt(MakeTlsClient(host));
+  while (true) {
+    const StatusOr<bool> done = stream_.Handshake();
+    if (!done.ok()) return done.status().WithContext("connect to " + peer_);
+    if (*done) return Status::Ok();
+    RETURN_IF_ERROR(AwaitPeer(POLLIN, deadline, "TLS handshake with"));
+  }
 }
 
 StatusOr<std::pair<Socket, Socket>> Socket::Pair() {
@@ -185,52 +202,33 @@ Status Socket::SendAll(std::string_view bytes, const Deadline& deadline) {
 }
 
 Status Socket::SendParts(std::span<const std::string_view> parts, const Deadline& deadline) {
-  constexpr size_t kMaxParts = 64;
-  size_t part = 0;    // the first not yet sent whole
-  size_t offset = 0;  // in it
-  while (part < parts.size()) {
-    if (offset == parts[part].size()) {
-      ++part;
-      offset = 0;
-      continue;
+  size_t offset = 0;  // of the first unsent byte
+  while (true) {
+    while (!parts.empty() && offset >= parts.front().size()) {
+      offset -= parts.front().size();
+      parts = parts.subspan(1);
     }
-    std::array<iovec, kMaxParts> vectors;
-    size_t count = 0;
-    for (size_t i = part; i < parts.size() && count < kMaxParts; ++i, ++count) {
-      const std::string_view rest = i == part ? parts[i].substr(offset) : parts[i];
-      vectors[count] = {const_cast<char*>(rest.data()), rest.size()};
-    }
-    msghdr message{};
-    message.msg_iov = vectors.data();
-    message.msg_iovlen = count;
-    const ssize_t sent = ::sendmsg(fd(), &message, MSG_NOSIGNAL);
-    if (sent < 0) {
-      if (errno == EINTR) continue;
-      if (errno != EAGAIN) return ConnectionError("send to " + peer_, errno);
-      RETURN_IF_ERROR(AwaitPeer(POLLOUT, deadline, "send to"));
-      continue;
-    }
-    for (auto left = static_cast<size_t>(sent); left > 0;) {
-      const size_t take = std::min(left, parts[part].size() - offset);
-      offset += take;
-      left -= take;
-      if (offset == parts[part].size()) {
-        ++part;
-        offset = 0;
-      }
-    }
+    if (parts.empty()) return Status::Ok();
+    const StatusOr<size_t> sent =
+        offset == 0 ? stream_.Send(parts) : stream_.Send(parts.front().substr(offset));
+    if (!sent.ok()) return sent.status().WithContext("send to " + peer_);
+    if (*sent == 0) RETURN_IF_ERROR(AwaitPeer(POLLOUT, deadline, "send to"));
+    offset += *sent;
   }
-  return Status::Ok();
+}
+
+StatusOr<size_t> Socket::AwaitInput(ReceiveCall call, char* to, size_t size,
+                                    const Deadline& deadline) {
+  while (true) {
+    const Received received = (stream_.*call)(to, size);
+    if (!received.ok()) return received.status().WithContext("receive from " + peer_);
+    if (received->has_value()) return **received;
+    RETURN_IF_ERROR(AwaitPeer(POLLIN, deadline, "receive from"));
+  }
 }
 
 StatusOr<size_t> Socket::ReceiveSome(char* to, size_t size, const Deadline& deadline) {
-  while (true) {
-    const ssize_t got = ::recv(fd(), to, size, 0);
-    if (got >= 0) return static_cast<size_t>(got);
-    if (errno == EINTR) continue;
-    if (errno != EAGAIN) return ConnectionError("receive from " + peer_, errno);
-    RETURN_IF_ERROR(AwaitPeer(POLLIN, deadline, "receive from"));
-  }
+  return AwaitInput(&ByteStream::Receive, to, size, deadline);
 }
 
 Status Socket::ReceiveAll(char* to, size_t size, const Deadline& deadline) {
@@ -247,13 +245,7 @@ Status Socket::ReceiveAll(char* to, size_t size, const Deadline& deadline) {
 }
 
 StatusOr<size_t> Socket::Peek(char* to, size_t size, const Deadline& deadline) {
-  while (true) {
-    const ssize_t got = ::recv(fd(), to, size, MSG_PEEK);
-    if (got >= 0) return static_cast<size_t>(got);
-    if (errno == EINTR) continue;
-    if (errno != EAGAIN) return ConnectionError("receive from " + peer_, errno);
-    RETURN_IF_ERROR(AwaitPeer(POLLIN, deadline, "receive from"));
-  }
+  return AwaitInput(&ByteStream::Peek, to, size, deadline);
 }
 
 Status Socket::SendFile(int file, int64_t offset, int64_t length, const Deadline& deadline) {
@@ -274,6 +266,7 @@ Status Socket::SendFile(int file, int64_t offset, int64_t length, const Deadline
 }
 
 bool Socket::IsIdleAndOpen() const {
+  if (stream_.has_buffered_input()) return false;
   char byte;
   return ::recv(fd(), &byte, 1, MSG_PEEK | MSG_DONTWAIT) < 0 &&
          (errno == EAGAIN || errno == EWOULDBLOCK);
@@ -294,7 +287,7 @@ Listener::Listener(Fd fd, int port, std::string path)
       closed_(std::make_unique<std::atomic<bool>>(false)) {}
 
 Listener::~Listener() {
-  if (fd_.valid() && !unix_path_.empty()) ::unlink(unix_path_.c_str());
+  if (fd_.valid() && !unix_path_.empty() && !IsAbstract(unix_path_)) ::unlink(unix_path_.c_str());
 }
 
 StatusOr<Listener> Listener::Listen(const HostPort& where, const ListenOptions& options) {
@@ -313,7 +306,7 @@ StatusOr<Listener> Listener::Listen(const HostPort& where, const ListenOptions& 
 
 StatusOr<Listener> Listener::ListenUnix(const std::string& path, const ListenOptions& options) {
   ASSIGN_OR_RETURN(const sockaddr_un address, UnixAddress(path));
-  if (::access(path.c_str(), F_OK) == 0) {
+  if (!IsAbstract(path) && ::access(path.c_str(), F_OK) == 0) {
     const auto other = Socket::ConnectUnix(path, std::chrono::seconds(1));
     if (other.ok()) return AlreadyExistsError("another process listens on " + path);
     ::unlink(path.c_str());

@@ -16,6 +16,7 @@
 
 #include "common/base/clock.h"
 #include "common/base/status.h"
+#include "common/net/byte_stream.h"
 #include "common/net/host_port.h"
 
 namespace tusk {
@@ -80,11 +81,15 @@ class Socket {
   // Tries the addresses of the name in turn. Blocks in the resolver for names.
   static StatusOr<Socket> Connect(const HostPort& where, const ConnectOptions& options);
   static StatusOr<Socket> ConnectUnix(const std::string& path, Duration timeout);
+  // Does the handshake of a TLS client, as MakeTlsClient (tls.h) describes it.
+  Status StartTls(const std::string& host, const Deadline& deadline);
   // Two connected ends (unix), for tests and children.
   static StatusOr<std::pair<Socket, Socket>> Pair();
 
   bool valid() const { return fd_.valid(); }
   int fd() const { return fd_.get(); }
+  // For a cipher, and for calls that must not wait.
+  ByteStream& stream() { return stream_; }
   Fd Release() { return std::move(fd_); }
   const std::string& peer() const { return peer_; }
   StatusOr<SocketAddress> LocalAddress() const;
@@ -113,7 +118,11 @@ class Socket {
   Status AwaitPeer(short events, const Deadline& deadline, const char* doing) const;
 
  private:
+  using ReceiveCall = Received (ByteStream::*)(char*, size_t);
+  StatusOr<size_t> AwaitInput(ReceiveCall call, char* to, size_t size, const Deadline& deadline);
+
   Fd fd_;
+  ByteStream stream_;
   std::string peer_;
   const char* peer_role_ = nullptr;
 };
@@ -132,7 +141,7 @@ class Listener {
   // Port 0: the system chooses, see port(). Blocks in the resolver for names.
   static StatusOr<Listener> Listen(const HostPort& where, const ListenOptions& options = {});
   // Replaces a dead socket file at `path`, not one that somebody listens on. A path longer than the
-  // system takes (107 bytes) is kInvalidArgument.
+  // system takes (107 bytes) is kInvalidArgument. One that begins with "@" is an abstract name, and no file.
   static StatusOr<Listener> ListenUnix(const std::string& path, const ListenOptions& options = {});
 
   Listener(Listener&&) = default;

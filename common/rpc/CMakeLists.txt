@@ -2,12 +2,17 @@ tusk_library(
   common_rpc
   SRCS frame.cc exceptions.cc rpc_call.cc protocol_meta_info.cc server_core.cc server_handshake.cc
        server_connection.cc server.cc client_handshake.cc client_connection.cc client.cc
-       retry_policy.cc failover.cc proxy_users.cc
+       retry_policy.cc failover.cc proxy_users.cc sasl_frames.cc sasl_mechanism.cc
   DEPS common_long_wait common_base common_concurrent common_config common_net common_security common_protocol proto_hadoop_common
        Threads::Threads)
 tusk_test(common_rpc_test SRCS frame_test.cc exceptions_test.cc loopback_test.cc proxy_users_test.cc
                                server_wire_test.cc
           DEPS common_rpc common_testing LABELS unit)
+
+# Secure mode: how clients log in, and how daemons check that.
+tusk_library(common_login SRCS encryption.cc login.cc namenode_addresses.cc token_file.cc DEPS common_rpc)
+tusk_library(common_server_security SRCS revocation_poller.cc server_security.cc token_stub.cc
+             DEPS common_login proto_tusk_tokens)
 
 # HDFS's calls and messages as plain structs; who speaks no HDFS does not link it.
 tusk_library(common_rpc_hdfs SRCS convert_attributes.cc convert_hdfs.cc client_protocol_stub.cc ha_service_stub.cc

@@ -20,6 +20,7 @@
 #include "common/concurrent/start_thread.h"
 #include "common/rpc/client_connection.h"
 #include "common/rpc/frame.h"
+#include "common/security/delegation_token.h"
 #include "common/security/proxy_identity.h"
 
 namespace tusk {
@@ -105,6 +106,8 @@ void RpcClient::Impl::Start(const HostPort& to, const RpcIdentity& as, ClientCal
       if (connection != nullptr && connection->Enqueue(&call)) return;
       connection = std::make_shared<ClientConnection>(&io_, options_, client_id_, to, as);
       CHECK(connection->Enqueue(&call));
+      // Tokens change, so the key of a closed connection may never be used again.
+      std::erase_if(connections_, [](const auto& entry) { return entry.second->closed(); });
       return;
     }
   }
@@ -193,6 +196,11 @@ void RpcClient::Start(const HostPort& to, const RpcIdentity& as, const RpcReques
   call.deadline = TimePoint::max();
   if (call.timeout > Duration(0)) call.deadline = Clock::Real()->Now() + call.timeout;
   call.done = std::move(done);
+  if (as.login != nullptr) {
+    StatusOr<Token> token = CurrentToken(as.login);
+    if (!token.ok()) return call.done(token.status());
+    return impl_->Start(to, {.user = as.user, .token = *std::move(token)}, std::move(call));
+  }
   if (as.real_user.empty() && !as.token.has_value()) {
     if (std::string real_user = RealUserBehind(as.user); !real_user.empty()) {
       return impl_->Start(to, {.user = as.user, .real_user = std::move(real_user)},
@@ -229,6 +237,13 @@ void RpcClient::After(Duration delay, std::function<void()> work) {
 
 void RpcClient::Stop() {
   impl_->Stop();
+}
+
+StatusOr<Token> CurrentToken(const Login& login) {
+  ASSIGN_OR_RETURN(const std::shared_ptr<const Credentials> credentials, login());
+  const Token* const token = credentials->FindKind(kHdfsTokenKind);
+  if (token == nullptr) return UnauthenticatedError("the login has no token: run `tusk login`");
+  return *token;
 }
 
 StatusOr<std::string> SerializeRequest(std::string_view method,

@@ -31,12 +31,20 @@ namespace tusk {
 
 using RpcAddress = HostPort;  // names are looked up when a connection is made
 
+struct Credentials;
+
+// Gives a user's current token in its two layouts (login.h). It is thread-safe and rarely blocks.
+using Login = std::function<StatusOr<std::shared_ptr<const Credentials>>()>;
+// The layout that Tusk's clients present to all daemons.
+StatusOr<Token> CurrentToken(const Login& login);
+
 // As whom to call. With a token the connection opens with SASL and authenticates by it if the
 // server wants that; otherwise by name.
 struct RpcIdentity {
   std::string user;
   std::string real_user;  // who acts for `user`; empty: nobody
   std::optional<Token> token;
+  Login login;  // If set, it supplies the token of each call.
 };
 
 struct RpcClientOptions {

@@ -8,7 +8,9 @@
 
 #include <boost/asio/post.hpp>
 
+#include "common/base/web_url.h"
 #include "common/fault/partition.h"
+#include "common/net/tls.h"
 #include "common/rpc/exceptions.h"
 #include "proto/hadoop/rpc_header.pb.h"
 
@@ -52,6 +54,11 @@ bool ClientConnection::Enqueue(ClientCall* call) {
     boost::asio::post(*io_, [self = shared_from_this()] { self->TakeIncoming(); });
   }
   return true;
+}
+
+bool ClientConnection::closed() {
+  MutexLock lock(mu_);
+  return closed_;
 }
 
 void ClientConnection::TakeIncoming() {
@@ -164,7 +171,26 @@ void ClientConnection::OnConnected(const Error& error) {
   connect_deadline_ = Later(Now(), options_.connect_timeout);  // for SASL; each step has its own
   last_read_ = Now();
   state_ = State::kHandshake;
-  handshake_->Begin(&out_);
+  stream_ = ByteStream(socket_->native_handle());
+  // The token authenticates the server, so its certificate does not matter.
+  if (EncryptsTraffic() && identity_.token) stream_.Encrypt(MakeTlsClient(/*host=*/""));
+  BeginHandshake();
+}
+
+// Waits for the handshake of TLS first, if there is one.
+void ClientConnection::BeginHandshake() {
+  if (state_ != State::kHandshake) return;
+  const StatusOr<bool> ready = stream_.Handshake();
+  if (ready.status().code() == Code::kUnavailable)
+    return Fail(Lost("connection", ready.status().message()));
+  if (!ready.ok()) return Fail(ready.status().WithContext(to_.ToString()));
+  if (!*ready) {
+    socket_->async_wait(tcp::socket::wait_read, [self = shared_from_this()](const Error& error) {
+      if (!error) self->BeginHandshake();
+    });
+    return;
+  }
+  handshake_->Begin(&out_, stream_.channel_binding());
   if (handshake_->done()) BecomeReady();
   Flush();
   ArmTimer();
@@ -210,19 +236,16 @@ void ClientConnection::SendPing() {
 
 void ClientConnection::Flush() {
   while (socket_.has_value() && !writing_ && sent_ < out_.size()) {
-    const ssize_t count = ::send(socket_->native_handle(), out_.data() + sent_, out_.size() - sent_,
-                                 MSG_DONTWAIT | MSG_NOSIGNAL);
-    if (count >= 0) {
-      sent_ += static_cast<size_t>(count);
-    } else if (errno == EAGAIN || errno == EWOULDBLOCK) {
+    const StatusOr<size_t> count = stream_.Send(std::string_view(out_).substr(sent_));
+    // What the server said before it closed is worth reading: the next read finds the end.
+    if (!count.ok()) return;
+    sent_ += *count;
+    if (*count == 0) {
       writing_ = true;
       socket_->async_wait(tcp::socket::wait_write, [self = shared_from_this()](const Error& error) {
         self->writing_ = false;
         if (!error) self->Flush();
       });
-    } else if (errno != EINTR) {
-      // What the server said before it closed is worth reading: the next read finds the end.
-      return;
     }
   }
   if (sent_ == out_.size()) {
@@ -242,24 +265,18 @@ void ClientConnection::ArmRead() {
 
 void ClientConnection::ReadAll() {
   const auto buffer = std::make_unique_for_overwrite<char[]>(kReadBytes);
-  bool ended = false;
-  std::string problem = "the server closed the connection";
   while (socket_.has_value()) {
-    const ssize_t count = ::recv(socket_->native_handle(), buffer.get(), kReadBytes, MSG_DONTWAIT);
-    if (count < 0 && errno == EINTR) continue;
-    if (count < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) break;
-    if (count <= 0) {
-      if (count < 0) problem = ErrnoError("read", errno).message();
-      ended = true;
-      break;
-    }
+    const Received received = stream_.Receive(buffer.get(), kReadBytes);
+    if (!received.ok()) return Fail(Lost("local", "read: " + received.status().message()));
+    if (!received->has_value()) break;
+    const size_t count = **received;
+    if (count == 0) return Fail(Lost("local", "the server closed the connection"));
     last_read_ = Now();
-    input_.Feed({buffer.get(), static_cast<size_t>(count)});
+    input_.Feed({buffer.get(), count});
     if (const Status status = ProcessInput(); !status.ok()) return Fail(status);
     input_.Settle();
-    if (static_cast<size_t>(count) < kReadBytes) break;
+    if (count < kReadBytes) break;
   }
-  if (ended) return Fail(Lost("local", problem));
   Flush();
   ArmTimer();
   ArmRead();

@@ -1,7 +1,7 @@
 // One connection of an RpcClient and the calls on it. Internal to common/rpc.
 //
 // Owns:    the socket and the calls that wait for an answer.
-// Threads: lives on the client's thread; only Enqueue is called from others.
+// Threads: lives on the client's thread; only Enqueue and closed are called from others.
 // Life:    connects with its first call; closes itself when idle, on a lost connection or Fail.
 //          Every call enqueued is done exactly once.
 #pragma once
@@ -20,6 +20,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "common/concurrent/mutex.h"
+#include "common/net/byte_stream.h"
 #include "common/rpc/client.h"
 #include "common/rpc/client_handshake.h"
 #include "common/rpc/frame.h"
@@ -48,6 +49,8 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
   // From any thread. Takes the call unless the connection has closed.
   bool Enqueue(ClientCall* call) EXCLUDES(mu_);
 
+  bool closed() EXCLUDES(mu_);
+
   // Fails all calls and closes.
   void Fail(const Status& error) EXCLUDES(mu_);
 
@@ -65,6 +68,7 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
   void OnResolved(const Error& error, const tcp::resolver::results_type& found);
   void TryNextAddress(const std::string& last_problem);
   void OnConnected(const Error& error);
+  void BeginHandshake();
   void BecomeReady();
   void SendCall(ClientCall* call);
   void SendPing();
@@ -93,6 +97,7 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
   State state_ = State::kNew;
   std::optional<tcp::resolver> resolver_;
   std::optional<tcp::socket> socket_;
+  ByteStream stream_;
   std::optional<boost::asio::steady_timer> timer_;
   std::unique_ptr<RpcClientHandshake> handshake_;
   std::deque<tcp::endpoint> addresses_;  // not tried yet

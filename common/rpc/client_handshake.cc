@@ -41,7 +41,8 @@ RpcClientHandshake::RpcClientHandshake(RpcIdentity identity, std::string client_
       client_id_(std::move(client_id)),
       protocol_(std::move(protocol)) {}
 
-void RpcClientHandshake::Begin(std::string* out) {
+void RpcClientHandshake::Begin(std::string* out, const std::string& channel_binding) {
+  channel_binding_ = channel_binding;
   const bool sasl = identity_.token.has_value();
   out->append(kRpcMagic);
   out->push_back(static_cast<char>(kRpcVersion));
@@ -67,24 +68,40 @@ Status RpcClientHandshake::TakeFrame(std::string_view frame, std::string* out) {
   switch (message.state()) {
     case RpcSaslProto::NEGOTIATE:
       return Negotiate(message, out);
-    case RpcSaslProto::CHALLENGE: {
-      if (digest_ == nullptr) return UnexpectedAnswer();
-      RpcSaslProto response;
-      ASSIGN_OR_RETURN(*response.mutable_token(), digest_->Respond(message.token()));
-      response.set_state(RpcSaslProto::RESPONSE);
-      AppendSasl(out, response);
-      return Status::Ok();
-    }
+    case RpcSaslProto::CHALLENGE:
+      return AnswerChallenge(message.token(), out);
     case RpcSaslProto::SUCCESS:
-      if (digest_ != nullptr) {
+      if (digest_ != nullptr && !token_authenticated_) {
         RETURN_IF_ERROR(digest_->CheckServer(message.token()));
         token_authenticated_ = true;
       }
-      AppendContext(out);
-      return Status::Ok();
+      return Finish(out);
     default:
       return UnexpectedAnswer();
   }
+}
+
+// A second challenge is the server's proof, which gets an empty response.
+Status RpcClientHandshake::AnswerChallenge(const std::string& challenge, std::string* out) {
+  if (digest_ == nullptr) return UnexpectedAnswer();
+  RpcSaslProto response;
+  response.set_state(RpcSaslProto::RESPONSE);
+  if (std::exchange(responded_, true)) {
+    RETURN_IF_ERROR(digest_->CheckServer(challenge));
+    token_authenticated_ = true;
+  } else {
+    ASSIGN_OR_RETURN(*response.mutable_token(), digest_->Respond(challenge));
+  }
+  AppendSasl(out, response);
+  return Status::Ok();
+}
+
+Status RpcClientHandshake::Finish(std::string* out) {
+  if (!channel_binding_.empty() && !token_authenticated_) {
+    return UnauthenticatedError("the server did not prove that it belongs to the cluster");
+  }
+  AppendContext(out);
+  return Status::Ok();
 }
 
 // Takes the first method on offer that we can do.
@@ -97,14 +114,14 @@ Status RpcClientHandshake::Negotiate(const RpcSaslProto& offer, std::string* out
     answer.mutable_auths(0)->clear_challenge();
     if (method.method() == "SIMPLE") {
       AppendSasl(out, answer);  // not answered
-      AppendContext(out);
-      return Status::Ok();
+      return Finish(out);
     }
     if (method.method() == "TOKEN" && method.mechanism() == "DIGEST-MD5") {
-      digest_ = std::make_unique<DigestMd5Client>(
-          TokenCredentials(identity_.token->identifier, identity_.token->password));
+      digest_ = std::make_unique<DigestMd5Client>(TokenCredentials(
+          identity_.token->identifier, identity_.token->password + channel_binding_));
       if (method.has_challenge()) {
         ASSIGN_OR_RETURN(*answer.mutable_token(), digest_->Respond(method.challenge()));
+        responded_ = true;
       }
       AppendSasl(out, answer);
       return Status::Ok();

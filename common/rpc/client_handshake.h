@@ -23,8 +23,9 @@ class RpcClientHandshake {
  public:
   RpcClientHandshake(RpcIdentity identity, std::string client_id, std::string protocol);
 
-  // Appends the first bytes to send.
-  void Begin(std::string* out);
+  // Appends the first bytes to send. The `channel_binding` of a TLS connection becomes part of the
+  // password, so the server's proof also shows that nobody has intercepted the connection.
+  void Begin(std::string* out, const std::string& channel_binding = "");
 
   // Takes a frame of the server's while not done; appends what is to be sent.
   Status TakeFrame(std::string_view frame, std::string* out);
@@ -34,12 +35,16 @@ class RpcClientHandshake {
 
  private:
   Status Negotiate(const proto::rpc::RpcSaslProto& offer, std::string* out);
+  Status AnswerChallenge(const std::string& challenge, std::string* out);
+  Status Finish(std::string* out);
   void AppendContext(std::string* out);
 
   const RpcIdentity identity_;
   const std::string client_id_;
   const std::string protocol_;
   std::unique_ptr<DigestMd5Client> digest_;
+  std::string channel_binding_;
+  bool responded_ = false;  // to the challenge
   bool token_authenticated_ = false;
   bool done_ = false;
 };

@@ -38,6 +38,9 @@ class FrameBuffer {
  public:
   explicit FrameBuffer(int64_t max_frame_bytes) : max_frame_bytes_(max_frame_bytes) {}
 
+  int64_t max_frame_bytes() const { return max_frame_bytes_; }
+  void set_max_frame_bytes(int64_t bytes) { max_frame_bytes_ = bytes; }
+
   // `bytes` must stay until Settle.
   void Feed(std::string_view bytes);
 
@@ -58,7 +61,7 @@ class FrameBuffer {
   void Clear();
 
  private:
-  const int64_t max_frame_bytes_;
+  int64_t max_frame_bytes_;
   std::string kept_;       // bytes of earlier reads
   std::string_view rest_;  // into kept_ or into the bytes fed last
   bool broken_ = false;

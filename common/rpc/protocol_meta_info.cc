@@ -35,6 +35,7 @@ RpcProtocol MakeProtocolMetaInfo(std::map<std::string, uint64_t> protocols) {
         out->add_protocolsignature()->set_version(found->second);
         return Status::Ok();
       });
+  meta.Allow(Access::kSigned, {"getProtocolVersions", "getProtocolSignature"});
   return meta;
 }
 

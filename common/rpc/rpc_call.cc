@@ -48,6 +48,14 @@ RpcCallBinding::~RpcCallBinding() = default;
 RpcProtocol::RpcProtocol(std::string name, uint64_t version)
     : name_(std::move(name)), version_(version) {}
 
+void RpcProtocol::Allow(Access access, std::initializer_list<std::string_view> methods) {
+  for (const std::string_view name : methods) {
+    const auto found = methods_.find(name);
+    CHECK(found != methods_.end()) << name << " is not registered";
+    found->second.access = access;
+  }
+}
+
 void RpcProtocol::WrapHandlers(const std::function<Handler(const Method&)>& wrap) {
   for (auto& [name, method] : methods_) method.handler = wrap(method);
 }

@@ -20,6 +20,7 @@
 
 #include "common/base/clock.h"
 #include "common/base/status.h"
+#include "common/security/access.h"
 #include "common/security/user.h"
 
 namespace google::protobuf {
@@ -32,11 +33,10 @@ class RpcCall;
 
 // Where a call came in. One object per connection, shared by its calls.
 struct RpcPeer {
-  User user;         // with its groups; of a token: the identity its verifier gave, without groups
+  User user;         // with its groups; the holder of a service token has none
   std::string host;  // the client's IP address as text
   int port = 0;
-  uint64_t connection_id = 0;  // never used again within a process
-  bool token_authenticated = false;
+  uint64_t connection_id = 0;    // never used again within a process
   std::string token_identifier;  // raw bytes, when authenticated by token
 };
 
@@ -176,6 +176,7 @@ class RpcProtocol {
     NewMessage new_response = nullptr;
     RpcRun run = RpcRun::kInline;
     Handler handler;
+    Access access = Access::kNobody;
   };
 
   explicit RpcProtocol(std::string name, uint64_t version = 1);
@@ -202,6 +203,9 @@ class RpcProtocol {
                 run(AsyncCall<Request, Response>(call));
               });
   }
+
+  // Declares who may call these registered methods. In secure mode, any other is refused.
+  void Allow(Access access, std::initializer_list<std::string_view> methods);
 
   // Puts something before each handler there is by now: it runs the call at once or later, or
   // answers it itself.

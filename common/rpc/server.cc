@@ -96,6 +96,7 @@ Status RpcServer::Impl::Start() {
     workers_.clear();
     return listening;
   }
+  core_->LogAccessRules(port_);
   for (const auto& door : doors_) Accept(door.get());
   for (const auto& worker : workers_) {
     Sweep(worker.get());

@@ -41,6 +41,10 @@ using ReplyGate = std::function<void(std::function<void(Status)> release)>;
 struct TokenIdentity {
   std::string user;
   std::string password;  // raw bytes
+  AuthMethod method = AuthMethod::kServiceToken;
+  // If set, it is called once the password is proven, and then every few seconds. An error closes the
+  // connection. It must not block.
+  std::function<Status()> check_validity;
 };
 using TokenVerifier = std::function<StatusOr<TokenIdentity>(std::string_view identifier)>;
 
@@ -63,6 +67,8 @@ struct RpcServerOptions {
   // With a verifier, every client must authenticate by SASL TOKEN. Without: SIMPLE, and a client
   // that opens with SASL (its user holds tokens) is told to go on with SIMPLE.
   TokenVerifier token_verifier;
+  // In secure mode it is asked before each call, with what the method has declared.
+  std::function<Status(Access access, const RpcCall& call)> check_access;
   ProxyAuthorizer proxy_authorizer;   // empty: nobody may act for others
   ReplyGate reply_gate;               // empty: answers leave at once
   std::function<int64_t()> state_id;  // for the header of each good answer; empty: it has none

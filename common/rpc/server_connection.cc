@@ -11,6 +11,8 @@
 #include <boost/asio/post.hpp>
 
 #include "common/base/log.h"
+#include "common/base/web_url.h"
+#include "common/net/tls.h"
 #include "common/rpc/exceptions.h"
 #include "proto/hadoop/rpc_header.pb.h"
 
@@ -27,6 +29,7 @@ constexpr int64_t kGatedBytesPerTurn = 64 << 10;            // what is more does
 constexpr int kReadsPerTurn = 16;                           // then other connections have theirs
 constexpr Duration kTurn = std::chrono::microseconds(500);  // likewise, but for the call under way
 constexpr size_t kMaxAnswerBytes = 128 << 20;
+constexpr int64_t kMaxHandshakeFrameBytes = 32 << 10;  // of a caller who has yet to show a token
 // A client that closes its side right after sending may still read the answer. One whose last bytes are
 // older than this has given up.
 constexpr std::chrono::milliseconds kGivenUpAfter(200);
@@ -120,8 +123,11 @@ ServerConnection::ServerConnection(std::shared_ptr<ServerCore> core, ServerLoop*
       connected_at_(Clock::Real()->Now()),
       descriptor_(socket.native_handle()),
       socket_(std::move(socket)),
+      stream_(descriptor_),
+      may_be_tls_(EncryptsTraffic()),
       handshake_(core_->options),
-      input_(core_->options.max_frame_bytes),
+      input_(core_->options.token_verifier ? kMaxHandshakeFrameBytes
+                                           : core_->options.max_frame_bytes),
       progress_at_(connected_at_) {}
 
 ServerConnection::~ServerConnection() = default;
@@ -167,6 +173,7 @@ void ServerConnection::Sweep(TimePoint now) {
   if (!handshake_.established() && now - connected_at_ > core_->options.handshake_timeout) {
     return Close("the client did not introduce itself in time");
   }
+  if (handshake_.established() && !closing_) CloseIfRevoked();
   bool unsent = false;
   {
     MutexLock lock(mu_);
@@ -175,6 +182,14 @@ void ServerConnection::Sweep(TimePoint now) {
   if (unsent && now - progress_at_ > core_->options.stall_timeout) {
     Close("the client does not read its answers");
   }
+}
+
+void ServerConnection::CloseIfRevoked() {
+  const Status valid = handshake_.CheckStillValid();
+  if (valid.ok()) return;
+  // Any other error would tell the client that its pending calls have not run.
+  if (valid.reason() != Reason::kInvalidToken) return Close(valid.message());
+  Fatal(kRpcAuthorizationFailed, "", -1, RpcResponseHeaderProto::FATAL_UNAUTHORIZED, valid);
 }
 
 // --- input
@@ -210,26 +225,36 @@ void ServerConnection::Pump() {
     return Close(cut ? "it ended in the middle of a frame" : "");
   }
   if (!MayTakeFrame()) return;  // whoever changes that wakes us
-  if (drained_) return ArmRead();
+  if (drained_ && !stream_.has_buffered_input()) return ArmRead();
   // What is left waits behind the other connections: a client that asks for much at once delays
   // itself.
   boost::asio::post(loop_->io, [self = shared_from_this()] { self->Pump(); });
 }
 
+// Tusk's own clients open an encrypted port with TLS, and stock clients with Hadoop's preamble.
+void ServerConnection::DetectTls() {
+  char first = 0;
+  const Received peeked = stream_.Peek(&first, 1);
+  may_be_tls_ = peeked.ok() && !peeked->has_value();
+  if (first == kTlsHandshakeByte) stream_.Encrypt(MakeTlsServer());
+}
+
 // Reads once and processes it. False: nothing more is there now.
 bool ServerConnection::ReadMore() {
+  if (may_be_tls_) DetectTls();
+  if (may_be_tls_) return false;
   std::vector<char>& scratch = loop_->scratch;
-  const ssize_t count =
-      ::recv(socket_->native_handle(), scratch.data(), scratch.size(), MSG_DONTWAIT);
-  if (count < 0 && errno == EINTR) return true;
-  if (count <= 0) {
-    input_ended_ = count == 0 || (errno != EAGAIN && errno != EWOULDBLOCK);
-    return false;
+  const Received received = stream_.Receive(scratch.data(), scratch.size());
+  if (!received.ok() && received.status().code() != Code::kUnavailable) {
+    CloseAfterFlush(received.status().message());
   }
-  core_->counters.received_bytes += count;
-  input_.Feed({scratch.data(), static_cast<size_t>(count)});
+  input_ended_ = !received.ok() || *received == 0;
+  if (input_ended_ || !received->has_value()) return false;
+  const size_t count = **received;
+  core_->counters.received_bytes += static_cast<int64_t>(count);
+  input_.Feed({scratch.data(), count});
   ProcessInput();
-  return static_cast<size_t>(count) == scratch.size();
+  return count == scratch.size();
 }
 
 // Takes the whole frames that are there and may be taken, until the turn is over.
@@ -250,7 +275,7 @@ void ServerConnection::ProcessInput() {
   }
   if (input_.broken()) {
     CloseAfterFlush("a frame of " + std::to_string(input_.broken_length()) + " bytes; at most " +
-                    std::to_string(core_->options.max_frame_bytes) + " are taken");
+                    std::to_string(input_.max_frame_bytes()) + " are taken");
   }
   input_.Settle();
 }
@@ -268,7 +293,7 @@ bool ServerConnection::MayTakeFrame() {
 
 void ServerConnection::ProcessPreamble() {
   std::string reply;
-  const auto progress = handshake_.TakePreamble(&input_, &reply);
+  const auto progress = handshake_.TakePreamble(&input_, &reply, stream_.channel_binding());
   drained_ = progress == RpcHandshake::Progress::kNeedMore;
   if (!reply.empty()) Send(std::move(reply));
   if (progress == RpcHandshake::Progress::kClose) {
@@ -285,22 +310,29 @@ void ServerConnection::OnHandshakeFrame(std::string_view frame) {
     if (handshake_.authentication_failed()) ++core_->counters.authentication_failures;
     return CloseAfterFlush(handshake_.problem());
   }
+  if (auto cipher = handshake_.ReleaseCipher()) StartCipher(std::move(cipher));
   if (!handshake_.established()) return;
-  peer_ = std::make_shared<const RpcPeer>(
-      RpcPeer{.user = handshake_.user(),
-              .host = client_host_,
-              .port = client_port_,
-              .connection_id = id_,
-              .token_authenticated = handshake_.token_authenticated(),
-              .token_identifier = handshake_.token_identifier()});
+  input_.set_max_frame_bytes(core_->options.max_frame_bytes);
+  RpcPeer peer = handshake_.caller();
+  peer.host = client_host_;
+  peer.port = client_port_;
+  peer.connection_id = id_;
+  peer_ = std::make_shared<const RpcPeer>(std::move(peer));
   // Whether somebody may act for others may depend on the groups of these.
   if (peer_->user.real_name.empty()) return OnUser();
   ResolveGroups([this] { OnUser(); });
 }
 
+// The last reply of the handshake leaves in plain. Nothing else may, in either direction.
+void ServerConnection::StartCipher(std::unique_ptr<StreamCipher> cipher) {
+  Flush();
+  if (writing_ || !input_.rest().empty()) return Close("the client did not wait for the handshake");
+  stream_.Encrypt(std::move(cipher));
+}
+
 // Calls of this connection wait for the groups, nobody else's; the look-up runs elsewhere.
 void ServerConnection::ResolveGroups(std::function<void()> then) {
-  if (core_->groups == nullptr || handshake_.token_authenticated()) return then();
+  if (core_->groups == nullptr || peer_->user.method == AuthMethod::kServiceToken) return then();
   resolving_ = true;
   groups_epoch_ = core_->groups->epoch();
   const auto take = [this, then = std::move(then)](GroupMapping::Groups groups) {
@@ -316,14 +348,14 @@ void ServerConnection::ResolveGroups(std::function<void()> then) {
     Pump();
   };
   core_->groups->Resolve(
-      handshake_.user().name, [self = shared_from_this(), take](GroupMapping::Groups groups) {
+      peer_->user.name, [self = shared_from_this(), take](GroupMapping::Groups groups) {
         self->PostToLoop(
             [self, take, groups = std::move(groups)]() mutable { take(std::move(groups)); });
       });
 }
 
 bool ServerConnection::HasGroups() const {
-  return handshake_.token_authenticated() ||
+  return peer_->user.method == AuthMethod::kServiceToken ||
          (groups_epoch_ == core_->groups->epoch() && Clock::Real()->Now() < groups_until_);
 }
 
@@ -408,6 +440,14 @@ void ServerConnection::Dispatch(ServerMethod* method, RpcCallHeader header, Byte
   ++core_->counters.unanswered_calls;
   const auto call = std::make_shared<RpcCall>(shared_from_this(), peer_, std::move(header));
   call->Bind(std::move(binding));
+  if (core_->options.check_access) {
+    if (Status allowed = core_->options.check_access(method->method->access, *call);
+        !allowed.ok()) {
+      call->SkipReplyGate();
+      call->Finish(std::move(allowed));
+      return;
+    }
+  }
   if (method->method->run == RpcRun::kInline) return method->method->handler(call);
   core_->PostSlow([call, method] {
     call->MarkStarted(Clock::Real()->Now());
@@ -665,15 +705,14 @@ void ServerConnection::Flush() {
       }
     }
     if (writing_) break;  // OnWake comes when there is room
-    const ssize_t count = ::send(socket_->native_handle(), sending_.data() + sent_,
-                                 sending_.size() - sent_, MSG_DONTWAIT | MSG_NOSIGNAL);
-    if (count < 0) {
-      if (errno == EINTR) continue;
-      if (errno != EAGAIN && errno != EWOULDBLOCK) return Close("");
+    const StatusOr<size_t> sent = stream_.Send(std::string_view(sending_).substr(sent_));
+    if (!sent.ok()) return Close("");
+    if (*sent == 0) {
       ArmWrite();
       break;
     }
-    sent_ += static_cast<size_t>(count);
+    sent_ += *sent;
+    const auto count = static_cast<int64_t>(*sent);
     progress_at_ = Clock::Real()->Now();
     core_->counters.sent_bytes += count;
     MutexLock lock(mu_);

@@ -34,7 +34,7 @@ class ServerConnection final : public RpcCallOwner,
   // On the loop's thread.
   void Start();
   void Close(const std::string& problem) EXCLUDES(mu_);
-  // Closes a client that never introduced itself or stopped reading.
+  // Closes a client that never introduced itself, stopped reading, or whose token has ended.
   void Sweep(TimePoint now) EXCLUDES(mu_);
 
   // RpcCallOwner, from any thread.
@@ -53,6 +53,9 @@ class ServerConnection final : public RpcCallOwner,
   void ArmRead();
   void ArmWrite();
   void Pump() EXCLUDES(mu_);
+  void DetectTls();
+  void StartCipher(std::unique_ptr<StreamCipher> cipher) EXCLUDES(mu_);
+  void CloseIfRevoked() EXCLUDES(mu_);
   bool ReadMore() EXCLUDES(mu_);
   void ProcessInput() EXCLUDES(mu_);
   void ProcessPreamble() EXCLUDES(mu_);
@@ -96,6 +99,8 @@ class ServerConnection final : public RpcCallOwner,
 
   // On the loop's thread.
   std::optional<boost::asio::ip::tcp::socket> socket_;
+  ByteStream stream_;
+  bool may_be_tls_;  // until the first byte has come
   RpcHandshake handshake_;
   FrameBuffer input_;
   std::shared_ptr<const RpcPeer> peer_;  // replaced when groups become known

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "common/base/log.h"
 #include "common/rpc/protocol_meta_info.h"
 
 namespace tusk {
@@ -30,8 +31,10 @@ void ServerCore::Add(RpcProtocol protocol) {
     added.protocol = entry.protocol.get();
     added.method = &method;
     added.index = methods_.size() - 1;
-    added.needs_groups = groups != nullptr && options.calls_need_groups &&
-                         !options.without_groups.contains(method_name);
+    const bool for_handler =
+        options.calls_need_groups && !options.without_groups.contains(method_name);
+    const bool for_access = options.check_access && method.access == Access::kAdministrator;
+    added.needs_groups = groups != nullptr && (for_handler || for_access);
     entry.methods[method_name] = &added;
   }
   CHECK(protocols_.emplace(name, std::move(entry)).second) << name << " added twice";
@@ -65,6 +68,13 @@ StatusOr<ServerMethod*> ServerCore::Find(std::string_view protocol, uint64_t ver
                               Reason::kNoSuchMethod);
   }
   return found->second;
+}
+
+void ServerCore::LogAccessRules(int port) const {
+  for (const ServerMethod& entry : methods_) {
+    LOG_DEBUG("access rule port={} rpc {} {} {}", port, entry.protocol->name(), entry.method->name,
+              AccessName(entry.method->access));
+  }
 }
 
 RpcServerStats ServerCore::Stats() const {

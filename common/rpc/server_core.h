@@ -82,6 +82,7 @@ class ServerCore {
   void PostSlow(std::function<void()> work) { executor_->Post(slow_guard_.Wrap(std::move(work))); }
   void StopSlow() { slow_guard_.Stop(); }
 
+  void LogAccessRules(int port) const;
   RpcServerStats Stats() const;
 
   const RpcServerOptions options;

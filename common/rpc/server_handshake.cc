@@ -1,8 +1,11 @@
 #include "common/rpc/server_handshake.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "common/base/text.h"
 #include "common/rpc/exceptions.h"
+#include "common/rpc/sasl_frames.h"
 #include "common/security/user_database.h"
 #include "proto/hadoop/ipc_connection_context.pb.h"
 #include "proto/hadoop/rpc_header.pb.h"
@@ -20,24 +23,12 @@ constexpr std::string_view kHttpAnswer =
     "This port speaks Hadoop RPC; the daemon's web pages are on its HTTP port.\r\n";
 constexpr std::string_view kVersionMismatch = "org.apache.hadoop.ipc.RPC$VersionMismatch";
 constexpr std::string_view kRpcServerException = "org.apache.hadoop.ipc.RpcServerException";
-constexpr std::string_view kTokenMethod = "TOKEN";
 constexpr std::string_view kSimpleMethod = "SIMPLE";
-constexpr std::string_view kDigestMechanism = "DIGEST-MD5";
 
 // A string as clients before protobuf read it.
 void AppendOldString(std::string* out, std::string_view text) {
   AppendBigEndian(out, static_cast<int32_t>(text.size()));
   out->append(text);
-}
-
-void AppendSaslFrame(std::string* out, const RpcSaslProto& sasl) {
-  RpcResponseHeaderProto header;
-  header.set_callid(static_cast<uint32_t>(kRpcSasl));
-  header.set_status(RpcResponseHeaderProto::SUCCESS);
-  header.set_serveripcversionnum(kRpcVersion);
-  header.set_clientid("");
-  header.set_retrycount(-1);
-  AppendFrame(out, {&header, &sasl});
 }
 
 }  // namespace
@@ -58,7 +49,8 @@ void AppendErrorFrame(std::string* out, int32_t call_id, std::string_view client
   AppendFrame(out, {&header});
 }
 
-RpcHandshake::Progress RpcHandshake::TakePreamble(FrameBuffer* input, std::string* reply) {
+RpcHandshake::Progress RpcHandshake::TakePreamble(FrameBuffer* input, std::string* reply,
+                                                  const std::string& channel_binding) {
   const std::string_view bytes = input->rest();
   if (bytes.size() < kRpcMagic.size() + 1) return Progress::kNeedMore;
   if (bytes.starts_with("GET ")) {
@@ -73,6 +65,7 @@ RpcHandshake::Progress RpcHandshake::TakePreamble(FrameBuffer* input, std::strin
   if (bytes.size() < kRpcPreambleBytes) return Progress::kNeedMore;
   const auto authentication = static_cast<uint8_t>(bytes[kRpcPreambleBytes - 1]);
   input->Consume(kRpcPreambleBytes);
+  mechanisms_ = OfferedMechanisms(options_, channel_binding);
 
   if (authentication == kRpcAuthSasl) {
     state_ = State::kSasl;
@@ -84,12 +77,7 @@ RpcHandshake::Progress RpcHandshake::TakePreamble(FrameBuffer* input, std::strin
                  "Unknown auth protocol:" + std::to_string(static_cast<int8_t>(authentication)),
                  reply);
   }
-  if (options_.token_verifier) {
-    return Unauthorized(
-        PermissionDeniedError("SIMPLE authentication is not enabled.  Available:[TOKEN]",
-                              Reason::kAccessControl),
-        reply);
-  }
+  if (!mechanisms_.empty()) return RefuseMethod(kSimpleMethod, reply);
   state_ = State::kContext;
   return Progress::kGoOn;
 }
@@ -143,32 +131,15 @@ RpcHandshake::Progress RpcHandshake::TakeSasl(ByteReader* frame, std::string* re
                  kRpcServerException, "malformed SASL message", reply);
   }
   switch (request.state()) {
-    case RpcSaslProto::NEGOTIATE: {
-      RpcSaslProto answer;
-      if (!options_.token_verifier) {
-        // No methods offered: the client goes on as if it had opened with SIMPLE.
-        answer.set_state(RpcSaslProto::SUCCESS);
-        state_ = State::kContext;
-      } else {
-        digest_ = std::make_unique<DigestMd5Server>();
-        answer.set_state(RpcSaslProto::NEGOTIATE);
-        auto* offer = answer.add_auths();
-        offer->set_method(kTokenMethod.data(), kTokenMethod.size());
-        offer->set_mechanism(kDigestMechanism.data(), kDigestMechanism.size());
-        offer->set_protocol("");
-        offer->set_serverid("default");
-        offer->set_challenge(digest_->challenge());
-      }
-      AppendSaslFrame(reply, answer);
-      return Progress::kGoOn;
-    }
+    case RpcSaslProto::NEGOTIATE:
+      return Negotiate(reply);
     case RpcSaslProto::INITIATE:
       if (request.auths_size() == 1) {
-        return Initiate(request.auths(0).method(), request.has_token(), request.token(), reply);
+        return Initiate(request.auths(0).method(), request.token(), reply);
       }
       break;
     case RpcSaslProto::RESPONSE:
-      if (digest_ != nullptr) return CheckToken(request.token(), reply);
+      if (chosen_ != nullptr) return Evaluate(request.token(), reply);
       break;
     default:
       break;
@@ -179,48 +150,66 @@ RpcHandshake::Progress RpcHandshake::TakeSasl(ByteReader* frame, std::string* re
       reply);
 }
 
-RpcHandshake::Progress RpcHandshake::Initiate(std::string_view method, bool has_token,
-                                              std::string_view token, std::string* reply) {
-  if (!options_.token_verifier && method == kSimpleMethod) {
-    state_ = State::kContext;
-    return Progress::kGoOn;  // not answered: the context follows at once
-  }
-  if (!options_.token_verifier || method != kTokenMethod) {
-    return Unauthorized(
-        PermissionDeniedError(
-            std::string(method.substr(0, kMaxRpcHeaderText)) +
-                " authentication is not enabled.  Available:[" +
-                std::string(options_.token_verifier ? kTokenMethod : kSimpleMethod) + "]",
-            Reason::kAccessControl),
-        reply);
-  }
-  if (has_token && digest_ != nullptr) return CheckToken(token, reply);
-  // The client begins without having seen a challenge.
-  digest_ = std::make_unique<DigestMd5Server>();
+RpcHandshake::Progress RpcHandshake::Negotiate(std::string* reply) {
   RpcSaslProto answer;
-  answer.set_state(RpcSaslProto::CHALLENGE);
-  answer.set_token(digest_->challenge());
+  // If nothing is offered, the client goes on as if it had opened with SIMPLE.
+  answer.set_state(mechanisms_.empty() ? RpcSaslProto::SUCCESS : RpcSaslProto::NEGOTIATE);
+  if (mechanisms_.empty()) state_ = State::kContext;
+  for (const auto& mechanism : mechanisms_) {
+    const SaslMechanism::Offer offer = mechanism->offer();
+    auto* out = answer.add_auths();
+    out->set_method(offer.method);
+    out->set_mechanism(offer.mechanism);
+    out->set_protocol(offer.protocol);
+    out->set_serverid(offer.server_id);
+    out->set_challenge(offer.challenge);
+  }
   AppendSaslFrame(reply, answer);
   return Progress::kGoOn;
 }
 
-RpcHandshake::Progress RpcHandshake::CheckToken(std::string_view response, std::string* reply) {
-  std::string owner;
-  const StatusOr<std::string> proof =
-      digest_->Verify(response, [&](std::string_view identifier) -> StatusOr<std::string> {
-        ASSIGN_OR_RETURN(const TokenIdentity identity, options_.token_verifier(identifier));
-        owner = identity.user;
-        return identity.password;
-      });
-  if (!proof.ok()) return Unauthorized(proof.status(), reply);
-  token_authenticated_ = true;
-  token_identifier_ = digest_->identifier();
-  user_.name = owner;
+RpcHandshake::Progress RpcHandshake::RefuseMethod(std::string_view method, std::string* reply) {
+  std::vector<std::string> available;
+  for (const auto& mechanism : mechanisms_) available.push_back(mechanism->offer().method);
+  if (available.empty()) available.emplace_back(kSimpleMethod);
+  std::string message = std::string(method.substr(0, kMaxRpcHeaderText)) +
+                        " authentication is not enabled.  Available:[" + JoinWith(available, ", ") +
+                        "]";
+  if (options_.check_access) message += ". This cluster is secure: run `tusk login`";
+  return Unauthorized(PermissionDeniedError(message, Reason::kAccessControl), reply);
+}
+
+RpcHandshake::Progress RpcHandshake::Initiate(std::string_view method, std::string_view token,
+                                              std::string* reply) {
+  if (mechanisms_.empty() && method == kSimpleMethod) {
+    state_ = State::kContext;
+    return Progress::kGoOn;  // not answered: the context follows at once
+  }
+  const auto found = std::ranges::find_if(
+      mechanisms_, [method](const auto& one) { return one->offer().method == method; });
+  if (found == mechanisms_.end()) return RefuseMethod(method, reply);
+  chosen_ = found->get();
+  if (!token.empty()) return Evaluate(token, reply);
+  // The client begins without having seen a challenge.
   RpcSaslProto answer;
-  answer.set_state(RpcSaslProto::SUCCESS);
-  answer.set_token(*proof);
+  answer.set_state(RpcSaslProto::CHALLENGE);
+  answer.set_token(chosen_->offer().challenge);
   AppendSaslFrame(reply, answer);
-  state_ = State::kContext;
+  return Progress::kGoOn;
+}
+
+RpcHandshake::Progress RpcHandshake::Evaluate(std::string_view response, std::string* reply) {
+  const StatusOr<std::string> token = chosen_->Evaluate(response);
+  if (!token.ok()) return Unauthorized(token.status(), reply);
+  RpcSaslProto answer;
+  answer.set_state(chosen_->is_complete() ? RpcSaslProto::SUCCESS : RpcSaslProto::CHALLENGE);
+  if (!token->empty()) answer.set_token(*token);
+  AppendSaslFrame(reply, answer);
+  if (chosen_->is_complete()) {
+    chosen_->DescribeCaller(&caller_);
+    cipher_ = chosen_->MakeCipher();
+    state_ = State::kContext;
+  }
   return Progress::kGoOn;
 }
 
@@ -238,9 +227,9 @@ RpcHandshake::Progress RpcHandshake::TakeContext(ByteReader* frame, std::string*
                         reply);
   }
   const std::string effective = ShortUserName(context.userinfo().effectiveuser());
-  if (token_authenticated_) {
-    if (!effective.empty() && effective != user_.name) {
-      return Unauthorized(PermissionDeniedError("Authenticated user (" + user_.name +
+  if (chosen_ != nullptr) {
+    if (!effective.empty() && effective != caller_.user.name) {
+      return Unauthorized(PermissionDeniedError("Authenticated user (" + caller_.user.name +
                                                     ") doesn't match what the client claims to be "
                                                     "(" +
                                                     effective + ")",
@@ -251,8 +240,8 @@ RpcHandshake::Progress RpcHandshake::TakeContext(ByteReader* frame, std::string*
     return Unauthorized(
         PermissionDeniedError("the connection names no user", Reason::kAuthorization), reply);
   } else {
-    user_.name = effective;
-    user_.real_name = ShortUserName(context.userinfo().realuser());
+    caller_.user.name = effective;
+    caller_.user.real_name = ShortUserName(context.userinfo().realuser());
   }
   state_ = State::kEstablished;
   return Progress::kGoOn;

@@ -10,8 +10,8 @@
 
 #include "common/rpc/frame.h"
 #include "common/rpc/rpc_call.h"
+#include "common/rpc/sasl_mechanism.h"
 #include "common/rpc/server.h"
-#include "common/security/sasl.h"
 
 namespace tusk {
 
@@ -30,7 +30,9 @@ class RpcHandshake {
   };
 
   // Until it says kGoOn once. Appends to `reply` what must be sent.
-  Progress TakePreamble(FrameBuffer* input, std::string* reply);
+  // `channel_binding` is that of the connection's ByteStream.
+  Progress TakePreamble(FrameBuffer* input, std::string* reply,
+                        const std::string& channel_binding = "");
 
   // Afterwards, frame by frame until established().
   Progress TakeFrame(std::string_view frame, std::string* reply);
@@ -38,10 +40,12 @@ class RpcHandshake {
   bool has_preamble() const { return state_ != State::kPreamble; }
   bool established() const { return state_ == State::kEstablished; }
 
-  // Once established: who calls. Groups are not resolved yet.
-  const User& user() const { return user_; }
-  bool token_authenticated() const { return token_authenticated_; }
-  const std::string& token_identifier() const { return token_identifier_; }
+  // Once established: who calls, without groups and address.
+  const RpcPeer& caller() const { return caller_; }
+  // Fails once the caller's credentials have expired or were revoked.
+  Status CheckStillValid() const { return chosen_ ? chosen_->CheckStillValid() : Status::Ok(); }
+  // Not null after the frame whose reply is the last one to be sent in plain.
+  std::unique_ptr<StreamCipher> ReleaseCipher() { return std::move(cipher_); }
 
   // Why kClose was said, for the log; empty when there is nothing to tell (a plain HTTP probe).
   const std::string& problem() const { return problem_; }
@@ -52,9 +56,10 @@ class RpcHandshake {
 
   Progress RefuseVersion(uint8_t version, std::string* reply);
   Progress TakeSasl(ByteReader* frame, std::string* reply);
-  Progress Initiate(std::string_view method, bool has_token, std::string_view token,
-                    std::string* reply);
-  Progress CheckToken(std::string_view response, std::string* reply);
+  Progress Negotiate(std::string* reply);
+  Progress RefuseMethod(std::string_view method, std::string* reply);
+  Progress Initiate(std::string_view method, std::string_view token, std::string* reply);
+  Progress Evaluate(std::string_view response, std::string* reply);
   Progress TakeContext(ByteReader* frame, std::string* reply);
 
   // A FATAL answer and its line in the log.
@@ -64,10 +69,10 @@ class RpcHandshake {
 
   const RpcServerOptions& options_;
   State state_ = State::kPreamble;
-  std::unique_ptr<DigestMd5Server> digest_;
-  User user_;
-  bool token_authenticated_ = false;
-  std::string token_identifier_;
+  std::vector<std::unique_ptr<SaslMechanism>> mechanisms_;
+  SaslMechanism* chosen_ = nullptr;
+  std::unique_ptr<StreamCipher> cipher_;
+  RpcPeer caller_;
   std::string problem_;
   bool authentication_failed_ = false;
 };

@@ -9,6 +9,7 @@
 #include "common/base/bytes.h"
 #include "common/base/hex.h"
 #include "common/base/vlong.h"
+#include "common/security/proto_fields.h"
 
 namespace tusk {
 namespace {
@@ -21,12 +22,6 @@ Status Malformed(std::string_view what) {
   return InvalidArgumentError("malformed credentials: " + std::string(what));
 }
 
-// Byte arrays and Hadoop's Text have one form: a length and bytes.
-void AppendBytes(std::string* out, std::string_view bytes) {
-  AppendVlong(out, static_cast<int64_t>(bytes.size()));
-  out->append(bytes);
-}
-
 bool ReadCount(ByteReader* in, size_t* count) {
   int64_t value = 0;
   if (!ReadVlong(in, &value) || value < 0) return false;
@@ -34,24 +29,16 @@ bool ReadCount(ByteReader* in, size_t* count) {
   return *count <= in->rest().size();  // every entry takes a byte at least
 }
 
-bool ReadString(ByteReader* in, std::string* out) {
-  size_t size = 0;
-  std::string_view bytes;
-  if (!ReadCount(in, &size) || !in->ReadBytes(size, &bytes)) return false;
-  *out = bytes;
-  return true;
-}
-
 bool ReadToken(ByteReader* in, Token* token) {
-  return ReadString(in, &token->identifier) && ReadString(in, &token->password) &&
-         ReadString(in, &token->kind) && ReadString(in, &token->service);
+  return ReadWritableBytes(in, &token->identifier) && ReadWritableBytes(in, &token->password) &&
+         ReadWritableBytes(in, &token->kind) && ReadWritableBytes(in, &token->service);
 }
 
 void AppendToken(std::string* out, const Token& token) {
-  AppendBytes(out, token.identifier);
-  AppendBytes(out, token.password);
-  AppendBytes(out, token.kind);
-  AppendBytes(out, token.service);
+  AppendWritableBytes(out, token.identifier);
+  AppendWritableBytes(out, token.password);
+  AppendWritableBytes(out, token.kind);
+  AppendWritableBytes(out, token.service);
 }
 
 StatusOr<Credentials> ParseWritable(ByteReader in) {
@@ -61,54 +48,25 @@ StatusOr<Credentials> ParseWritable(ByteReader in) {
   for (size_t i = 0; i < count; ++i) {
     std::string alias;
     Token token;
-    if (!ReadString(&in, &alias) || !ReadToken(&in, &token)) return Malformed("a token");
+    if (!ReadWritableBytes(&in, &alias) || !ReadToken(&in, &token)) return Malformed("a token");
     credentials.tokens.insert_or_assign(std::move(alias), std::move(token));
   }
   if (!ReadCount(&in, &count)) return Malformed("number of secrets");
   for (size_t i = 0; i < count; ++i) {
     std::string name;
     std::string secret;
-    if (!ReadString(&in, &name) || !ReadString(&in, &secret)) return Malformed("a secret");
+    if (!ReadWritableBytes(&in, &name) || !ReadWritableBytes(&in, &secret))
+      return Malformed("a secret");
     credentials.secrets.insert_or_assign(std::move(name), std::move(secret));
   }
   return credentials;
 }
 
-// Calls `take(field, bytes)` for each length-delimited field of a protobuf message. All fields of
-// the credentials messages are of that kind; others are skipped.
-template <typename Take>
-bool ForEachField(std::string_view message, Take take) {
-  ByteReader in(message);
-  while (!in.AtEnd()) {
-    uint64_t tag = 0;
-    std::string_view bytes;
-    uint64_t ignored = 0;
-    if (!in.ReadVarint(&tag)) return false;
-    switch (tag & 7) {
-      case 0:
-        if (!in.ReadVarint(&ignored)) return false;
-        break;
-      case 1:
-        if (!in.ReadBytes(8, &bytes)) return false;
-        break;
-      case 2:
-        if (!in.ReadLengthPrefixed(&bytes) || !take(tag >> 3, bytes)) return false;
-        break;
-      case 5:
-        if (!in.ReadBytes(4, &bytes)) return false;
-        break;
-      default:
-        return false;
-    }
-  }
-  return true;
-}
-
 bool ReadTokenMessage(std::string_view message, Token* token) {
   std::string* const fields[] = {&token->identifier, &token->password, &token->kind,
                                  &token->service};
-  return ForEachField(message, [&](uint64_t field, std::string_view bytes) {
-    if (field >= 1 && field <= 4) *fields[field - 1] = bytes;
+  return ForEachProtoField(message, [&](const ProtoField& field) {
+    if (field.number >= 1 && field.number <= 4) *fields[field.number - 1] = field.bytes;
     return true;
   });
 }
@@ -117,17 +75,18 @@ StatusOr<Credentials> ParseProtobuf(ByteReader in) {
   std::string_view message;
   if (!in.ReadLengthPrefixed(&message)) return Malformed("message length");
   Credentials credentials;
-  const bool ok = ForEachField(message, [&](uint64_t field, std::string_view entry) {
+  const bool ok = ForEachProtoField(message, [&](const ProtoField& entry) {
     std::string alias;
     std::string secret;
     Token token;
-    const bool read = ForEachField(entry, [&](uint64_t part, std::string_view bytes) {
-      if (part == 1) alias = bytes;
-      if (part == 3) secret = bytes;
-      return part != 2 || ReadTokenMessage(bytes, &token);
+    const bool read = ForEachProtoField(entry.bytes, [&](const ProtoField& part) {
+      if (part.number == 1) alias = part.bytes;
+      if (part.number == 3) secret = part.bytes;
+      return part.number != 2 || ReadTokenMessage(part.bytes, &token);
     });
-    if (field == 1) credentials.tokens.insert_or_assign(std::move(alias), std::move(token));
-    if (field == 2) credentials.secrets.insert_or_assign(std::move(alias), std::move(secret));
+    if (entry.number == 1) credentials.tokens.insert_or_assign(std::move(alias), std::move(token));
+    if (entry.number == 2)
+      credentials.secrets.insert_or_assign(std::move(alias), std::move(secret));
     return read;
   });
   if (!ok) return Malformed("a message");
@@ -135,6 +94,19 @@ StatusOr<Credentials> ParseProtobuf(ByteReader in) {
 }
 
 }  // namespace
+
+void AppendWritableBytes(std::string* out, std::string_view bytes) {
+  AppendVlong(out, static_cast<int64_t>(bytes.size()));
+  out->append(bytes);
+}
+
+bool ReadWritableBytes(ByteReader* in, std::string* out) {
+  size_t size = 0;
+  std::string_view bytes;
+  if (!ReadCount(in, &size) || !in->ReadBytes(size, &bytes)) return false;
+  *out = bytes;
+  return true;
+}
 
 const Token* Credentials::FindKind(std::string_view kind) const {
   for (const auto& [alias, token] : tokens) {
@@ -148,13 +120,13 @@ std::string SerializeCredentials(const Credentials& credentials) {
   out.push_back(kWritableForm);
   AppendVlong(&out, static_cast<int64_t>(credentials.tokens.size()));
   for (const auto& [alias, token] : credentials.tokens) {
-    AppendBytes(&out, alias);
+    AppendWritableBytes(&out, alias);
     AppendToken(&out, token);
   }
   AppendVlong(&out, static_cast<int64_t>(credentials.secrets.size()));
   for (const auto& [name, secret] : credentials.secrets) {
-    AppendBytes(&out, name);
-    AppendBytes(&out, secret);
+    AppendWritableBytes(&out, name);
+    AppendWritableBytes(&out, secret);
   }
   return out;
 }
@@ -203,7 +175,11 @@ StatusOr<Token> ParseToken(std::string_view bytes) {
 }
 
 std::string EncodeTokenForUrl(const Token& token) {
-  std::string text = ToBase64(SerializeToken(token));
+  return ToUrlBase64(SerializeToken(token));
+}
+
+std::string ToUrlBase64(std::string_view bytes) {
+  std::string text = ToBase64(bytes);
   std::replace(text.begin(), text.end(), '+', '-');
   std::replace(text.begin(), text.end(), '/', '_');
   text.erase(text.find_last_not_of('=') + 1);

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "common/base/bytes.h"
 #include "common/base/status.h"
 #include "common/protocol/token.h"
 
@@ -36,6 +37,12 @@ std::string SerializeToken(const Token& token);
 StatusOr<Token> ParseToken(std::string_view bytes);
 std::string EncodeTokenForUrl(const Token& token);
 StatusOr<Token> DecodeTokenFromUrl(std::string_view text);
+// Hadoop's byte arrays and its Text have one form: a length and the bytes.
+void AppendWritableBytes(std::string* out, std::string_view bytes);
+bool ReadWritableBytes(ByteReader* in, std::string* out);
+
+// Base64 in the alphabet of URLs, without padding.
+std::string ToUrlBase64(std::string_view bytes);
 // Base64 as Hadoop reads tokens and secrets: in either alphabet, padded or not.
 StatusOr<std::string> FromUrlBase64(std::string_view text);
 

@@ -37,6 +37,10 @@ std::string Md5(std::string_view data) {
 std::string Sha256(std::string_view data) {
   return Hash(EVP_sha256(), data);
 }
+std::string HmacMd5(std::string_view key, std::string_view data) {
+  return Hmac(EVP_md5(), key, data);
+}
+
 std::string HmacSha1(std::string_view key, std::string_view data) {
   return Hmac(EVP_sha1(), key, data);
 }

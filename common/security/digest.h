@@ -8,6 +8,7 @@ namespace tusk {
 
 std::string Md5(std::string_view data);                             // 16 bytes
 std::string Sha256(std::string_view data);                          // 32 bytes
+std::string HmacMd5(std::string_view key, std::string_view data);   // 16 bytes
 std::string HmacSha1(std::string_view key, std::string_view data);  // 20 bytes
 std::string HmacSha256(std::string_view key, std::string_view data);
 

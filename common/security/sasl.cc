@@ -12,9 +12,9 @@ namespace tusk {
 namespace {
 
 constexpr std::string_view kRealm = "default";
-constexpr std::string_view kDigestUri = "/default";
-constexpr std::string_view kClientUri = "AUTHENTICATE:/default";
-constexpr std::string_view kServerUri = ":/default";
+constexpr std::string_view kPrivacy = "auth-conf";
+constexpr const char* kClientMethod = "AUTHENTICATE:";
+constexpr const char* kServerMethod = ":";
 constexpr size_t kMaxDirectivesBytes = 16 << 10;
 
 using Directives = std::map<std::string, std::string, std::less<>>;
@@ -73,12 +73,41 @@ bool ListsToken(std::string_view list, std::string_view token) {
   return false;
 }
 
+std::string JoinByColons(std::initializer_list<std::string_view> parts) {
+  std::string joined;
+  for (const std::string_view part : parts) joined.append(part).append(":");
+  joined.pop_back();
+  return joined;
+}
+
+// H(A1) of the RFC.
+std::string SessionKey(const DigestCredentials& credentials, std::string_view realm,
+                       std::string_view nonce, std::string_view cnonce) {
+  const std::string secret = Md5(JoinByColons({credentials.user, realm, credentials.password}));
+  return Md5(JoinByColons({secret, nonce, cnonce}));
+}
+
+std::string QualityOf(const DigestOptions& options) {
+  return std::string(options.privacy ? kPrivacy : "auth");
+}
+
+std::string CipherDirective(const DigestOptions& options) {
+  return options.privacy ? ",cipher=\"3des\"" : "";
+}
+
 // As long as Java's: 30 random bytes, 40 characters.
 std::string RandomNonce() {
   return ToBase64(SecureRandomBytes(30));
 }
 
 }  // namespace
+
+Status WrongPasswordError() {
+  return UnauthenticatedError(
+      "the token's password does not fit its identifier: it is damaged or belongs to another "
+      "cluster, so get a new one",
+      Reason::kInvalidToken);
+}
 
 DigestCredentials TokenCredentials(std::string_view identifier, std::string_view password) {
   return {.user = ToBase64(identifier), .password = ToBase64(password)};
@@ -87,24 +116,19 @@ DigestCredentials TokenCredentials(std::string_view identifier, std::string_view
 std::string DigestMd5Proof(const DigestCredentials& credentials, std::string_view realm,
                            std::string_view nonce, std::string_view cnonce, std::string_view nc,
                            std::string_view qop, std::string_view method_uri) {
-  const auto join = [](std::initializer_list<std::string_view> parts) {
-    std::string joined;
-    for (const std::string_view part : parts) {
-      if (!joined.empty()) joined += ':';
-      joined += part;
-    }
-    return joined;
-  };
-  std::string a1 = Md5(join({credentials.user, realm, credentials.password}));
-  a1.append(":").append(nonce).append(":").append(cnonce);
-  return ToHex(Md5(join({ToHex(Md5(a1)), nonce, nc, cnonce, qop, ToHex(Md5(method_uri))})));
+  std::string a2(method_uri);
+  if (qop == kPrivacy) a2 += ":00000000000000000000000000000000";
+  const std::string session_key = SessionKey(credentials, realm, nonce, cnonce);
+  return ToHex(Md5(JoinByColons({ToHex(session_key), nonce, nc, cnonce, qop, ToHex(Md5(a2))})));
 }
 
-DigestMd5Server::DigestMd5Server() : nonce_(RandomNonce()) {}
+DigestMd5Server::DigestMd5Server(DigestOptions options)
+    : options_(std::move(options)), nonce_(RandomNonce()) {}
 
 std::string DigestMd5Server::challenge() const {
-  return "realm=\"" + std::string(kRealm) + "\",nonce=\"" + nonce_ +
-         "\",qop=\"auth\",charset=utf-8,algorithm=md5-sess";
+  return "realm=\"" + std::string(kRealm) + "\",nonce=\"" + nonce_ + "\",qop=\"" +
+         QualityOf(options_) + "\",charset=utf-8" + CipherDirective(options_) +
+         ",algorithm=md5-sess";
 }
 
 StatusOr<std::string> DigestMd5Server::Verify(
@@ -112,12 +136,17 @@ StatusOr<std::string> DigestMd5Server::Verify(
     const std::function<StatusOr<std::string>(std::string_view identifier)>& password_of) {
   ASSIGN_OR_RETURN(const Directives said, ParseDirectives(response));
   if (Value(said, "nonce") != nonce_ || Value(said, "realm") != kRealm ||
-      Value(said, "nc") != "00000001" || Value(said, "digest-uri") != kDigestUri ||
+      Value(said, "nc") != "00000001" || Value(said, "digest-uri") != options_.uri ||
       Value(said, "cnonce").empty()) {
     return MalformedDigest("nonce, realm, nc, cnonce or digest-uri");
   }
-  const std::string_view qop = Value(said, "qop");
-  if (!qop.empty() && qop != "auth") return UnimplementedError("qop " + std::string(qop));
+  const std::string_view qop = Value(said, "qop").empty() ? "auth" : Value(said, "qop");
+  if (options_.privacy && (qop != kPrivacy || Value(said, "cipher") != "3des")) {
+    return UnimplementedError(
+        "this cluster encrypts its traffic: set hadoop.rpc.protection=privacy, in a client that "
+        "has the cipher 3des");
+  }
+  if (qop != QualityOf(options_)) return UnimplementedError("qop " + std::string(qop));
 
   const std::string user(Value(said, "username"));
   const StatusOr<std::string> identifier = FromBase64(user);
@@ -126,41 +155,46 @@ StatusOr<std::string> DigestMd5Server::Verify(
   const DigestCredentials credentials{.user = user, .password = ToBase64(password)};
 
   const std::string_view cnonce = Value(said, "cnonce");
-  const auto proof = [&](std::string_view uri) {
-    return DigestMd5Proof(credentials, kRealm, nonce_, cnonce, "00000001", "auth", uri);
+  const auto proof = [&](const char* method) {
+    return DigestMd5Proof(credentials, kRealm, nonce_, cnonce, "00000001", qop,
+                          method + options_.uri);
   };
-  if (!EqualDigests(proof(kClientUri), Value(said, "response"))) {
-    return UnauthenticatedError("the token's password does not fit its identifier",
-                                Reason::kInvalidToken);
-  }
+  if (!EqualDigests(proof(kClientMethod), Value(said, "response"))) return WrongPasswordError();
   identifier_ = *identifier;
-  return "rspauth=" + proof(kServerUri);
+  session_key_ = SessionKey(credentials, kRealm, nonce_, cnonce);
+  return "rspauth=" + proof(kServerMethod);
 }
 
-DigestMd5Client::DigestMd5Client(DigestCredentials credentials)
-    : DigestMd5Client(std::move(credentials), RandomNonce()) {}
+DigestMd5Client::DigestMd5Client(DigestCredentials credentials, DigestOptions options)
+    : DigestMd5Client(std::move(credentials), RandomNonce(), std::move(options)) {}
 
-DigestMd5Client::DigestMd5Client(DigestCredentials credentials, std::string cnonce)
-    : credentials_(std::move(credentials)), cnonce_(std::move(cnonce)) {}
+DigestMd5Client::DigestMd5Client(DigestCredentials credentials, std::string cnonce,
+                                 DigestOptions options)
+    : credentials_(std::move(credentials)),
+      cnonce_(std::move(cnonce)),
+      options_(std::move(options)) {}
 
 StatusOr<std::string> DigestMd5Client::Respond(std::string_view challenge) {
   ASSIGN_OR_RETURN(const Directives said, ParseDirectives(challenge));
   const std::string nonce(Value(said, "nonce"));
   if (nonce.empty() || Value(said, "algorithm") != "md5-sess")
     return MalformedDigest("nonce, algorithm");
-  const std::string_view qop = Value(said, "qop");
-  if (!qop.empty() && !ListsToken(qop, "auth")) {
-    return UnimplementedError("the server insists on quality of protection " + std::string(qop) +
-                              " (hadoop.rpc.protection); only \"authentication\" is supported");
+  const std::string_view offered = Value(said, "qop").empty() ? "auth" : Value(said, "qop");
+  const std::string qop = QualityOf(options_);
+  if (!ListsToken(offered, qop)) {
+    return UnimplementedError(
+        "the server insists on quality of protection " + std::string(offered) +
+        " (hadoop.rpc.protection): set tusk.security.encryption as its cluster has it");
   }
   const std::string realm(Value(said, "realm").empty() ? kRealm : Value(said, "realm"));
-  expected_rspauth_ =
-      DigestMd5Proof(credentials_, realm, nonce, cnonce_, "00000001", "auth", kServerUri);
-  const std::string proof =
-      DigestMd5Proof(credentials_, realm, nonce, cnonce_, "00000001", "auth", kClientUri);
+  expected_rspauth_ = DigestMd5Proof(credentials_, realm, nonce, cnonce_, "00000001", qop,
+                                     kServerMethod + options_.uri);
+  const std::string proof = DigestMd5Proof(credentials_, realm, nonce, cnonce_, "00000001", qop,
+                                           kClientMethod + options_.uri);
+  session_key_ = SessionKey(credentials_, realm, nonce, cnonce_);
   return "charset=utf-8,username=\"" + credentials_.user + "\",realm=\"" + realm + "\",nonce=\"" +
-         nonce + "\",nc=00000001,cnonce=\"" + cnonce_ + "\",digest-uri=\"" +
-         std::string(kDigestUri) + "\",maxbuf=65536,response=" + proof + ",qop=auth";
+         nonce + "\",nc=00000001,cnonce=\"" + cnonce_ + "\",digest-uri=\"" + options_.uri +
+         "\",maxbuf=65536,response=" + proof + ",qop=" + qop + CipherDirective(options_);
 }
 
 Status DigestMd5Client::CheckServer(std::string_view rspauth) const {

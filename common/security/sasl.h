@@ -1,4 +1,4 @@
-// DIGEST-MD5 (RFC 2831, quality of protection "auth") as Hadoop uses it for tokens: the user name
+// DIGEST-MD5 (RFC 2831) as Hadoop uses it for tokens: the user name
 // is the Base64 of a token's identifier, the password the Base64 of its password, the realm
 // "default".
 //
@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "common/base/status.h"
+#include "common/security/digest_privacy.h"
 
 namespace tusk {
 
@@ -17,6 +18,15 @@ struct DigestCredentials {
   std::string user;  // as they travel: both are Base64 text
   std::string password;
 };
+
+// Both sides must agree on these.
+struct DigestOptions {
+  std::string uri = "/default";  // On the data port it is "hdfs/0".
+  bool privacy = false;          // The quality of protection is "auth-conf" instead of "auth".
+};
+
+// kInvalidToken for a token that this cluster has not signed.
+Status WrongPasswordError();
 
 // The credentials of a token, from its raw identifier and password.
 DigestCredentials TokenCredentials(std::string_view identifier, std::string_view password);
@@ -30,7 +40,7 @@ std::string DigestMd5Proof(const DigestCredentials& credentials, std::string_vie
 //   challenge() -> (client) -> Verify() -> its result goes back to the client
 class DigestMd5Server {
  public:
-  DigestMd5Server();  // a random nonce
+  explicit DigestMd5Server(DigestOptions options = {});  // a random nonce
   explicit DigestMd5Server(std::string nonce) : nonce_(std::move(nonce)) {}
 
   std::string challenge() const;
@@ -44,27 +54,35 @@ class DigestMd5Server {
 
   // After Verify succeeded.
   const std::string& identifier() const { return identifier_; }
+  DigestPrivacy MakePrivacy() const { return {session_key_, DigestPrivacy::Side::kServer}; }
 
  private:
+  const DigestOptions options_;
   const std::string nonce_;
+  std::string session_key_;
   std::string identifier_;
 };
 
 //   Respond(challenge) -> (server) -> CheckServer(its answer)
 class DigestMd5Client {
  public:
-  explicit DigestMd5Client(DigestCredentials credentials);  // a random cnonce
-  DigestMd5Client(DigestCredentials credentials, std::string cnonce);
+  // With a random cnonce.
+  explicit DigestMd5Client(DigestCredentials credentials, DigestOptions options = {});
+  DigestMd5Client(DigestCredentials credentials, std::string cnonce, DigestOptions options = {});
 
-  // kUnimplemented when the server insists on integrity or privacy.
+  // kUnimplemented when the server offers only other qualities of protection.
   StatusOr<std::string> Respond(std::string_view challenge);
 
   // kUnauthenticated unless the server knows the password too.
   Status CheckServer(std::string_view rspauth) const;
+  // After that.
+  DigestPrivacy MakePrivacy() const { return {session_key_, DigestPrivacy::Side::kClient}; }
 
  private:
   const DigestCredentials credentials_;
   const std::string cnonce_;
+  const DigestOptions options_;
+  std::string session_key_;
   std::string expected_rspauth_;
 };
 

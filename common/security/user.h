@@ -1,4 +1,4 @@
-// Who a call is made for, by Hadoop's simple authentication: the name the caller states.
+// Who a call is made for, and how the server knows that.
 #pragma once
 
 #include <string>
@@ -9,10 +9,18 @@
 
 namespace tusk {
 
+enum class AuthMethod : uint8_t {
+  kSimple,         // The caller stated the name.
+  kToken,          // A user's token from the NameNode's registry.
+  kClusterSecret,  // A token that the caller signed itself.
+  kServiceToken,   // A token for one block or application attempt. It logs no user in.
+};
+
 struct User {
   std::string name;                 // short name: permissions are checked against it
   std::string real_name;            // who acts for `name` (doAs); empty: nobody does
   std::vector<std::string> groups;  // of `name`, the primary one first; resolved by the server
+  AuthMethod method = AuthMethod::kSimple;
 
   bool IsIn(std::string_view group) const;
   bool operator==(const User&) const = default;

@@ -62,7 +62,7 @@ HttpHandler MakeHandler(const ServiceOptions& options, Operations operations) {
 }
 
 void AddRoutes(HttpServer* server, const ServiceOptions& options, Operations operations) {
-  server->RouteRelay("*", std::string(kPathPrefix) + "/{path*}",
+  server->RouteRelay("*", std::string(kPathPrefix) + "/{path*}", Access::kOwner,
                      MakeHandler(options, std::move(operations)), HttpBody::kStream);
 }
 

@@ -27,13 +27,9 @@ Status PeerConnection::SendParts(std::span<const std::string_view> parts) {
 }
 
 StatusOr<size_t> PeerConnection::SendSome(std::string_view bytes) {
-  for (;;) {
-    const ssize_t sent =
-        ::send(socket_.fd(), bytes.data(), bytes.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
-    if (sent >= 0) return static_cast<size_t>(sent);
-    if (errno == EAGAIN) return size_t{0};
-    if (errno != EINTR) return ErrnoError("send to " + peer(), errno);
-  }
+  StatusOr<size_t> sent = socket_.stream().Send(bytes);
+  if (!sent.ok()) return sent.status().WithContext("send to " + peer());
+  return sent;
 }
 
 }  // namespace tusk::datanode

@@ -141,7 +141,7 @@ std::vector<MetricsBean> AddStorageBeans(MetricsRegistry* registry, const Replic
 }
 
 void AddStatusPage(HttpServer* server, const ReplicaStore* store, const StatusPageFacts& facts) {
-  server->Route("GET", "/", [store, facts](HttpRequest& request) {
+  server->Route("GET", "/", Access::kUser, [store, facts](HttpRequest& request) {
     return HttpResponse::Html(Page(store, facts, request));
   });
 }

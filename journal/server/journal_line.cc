@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/log.h"
+#include "common/base/web_url.h"
 #include "common/concurrent/start_thread.h"
 
 namespace tusk::journal {
@@ -21,6 +22,7 @@ void LogDown(const HostPort& to, const Status& why) {
 
 JournalLine::JournalLine(HostPort to, ClusterSecret secret, const Clock* clock, Duration limit)
     : to_(std::move(to)), secret_(std::move(secret)), clock_(clock), limit_(limit) {
+  if (EncryptsTraffic()) return;  // A line has no TLS.
   auto thread = TryStartThread("journal-line", [this] { Run(); });
   if (thread.ok()) {
     thread_ = std::move(thread).value();

@@ -20,8 +20,8 @@
 #include "common/base/clock.h"
 #include "common/base/status.h"
 #include "common/concurrent/mutex.h"
-#include "common/grpc/cluster_secret.h"
 #include "common/net/socket.h"
+#include "common/security/cluster_secret.h"
 #include "journal/server/line_frame.h"
 
 namespace tusk::journal {

@@ -5,6 +5,7 @@
 #include <deque>
 #include <utility>
 
+#include "common/base/web_url.h"
 #include "common/concurrent/start_thread.h"
 #include "journal/server/journal_codec.h"
 #include "journal/server/line_frame.h"
@@ -117,7 +118,7 @@ void JournalPort::AcceptAll() {
 void JournalPort::Sort(Socket socket) {
   char first = 0;
   if (socket.Peek(&first, 1, AtOnce()).value_or(0) == 0) return;
-  first == 0 ? Welcome(std::move(socket)) : grpc_->Adopt(socket.Release());
+  first == 0 && !EncryptsTraffic() ? Welcome(std::move(socket)) : grpc_->Adopt(socket.Release());
 }
 
 // A hello is one small packet, so it is there whole or not worth waiting for.

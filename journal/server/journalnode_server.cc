@@ -158,7 +158,7 @@ class JournalnodeServer::Parts {
   Status ServeHttpAt(const HostPort& bind) {
     auto http = std::make_unique<HttpServer>(HttpServerOptions{.bind = bind, .threads = 2});
     AddMetricsRoutes(http.get(), &registry_);
-    http->Route("GET", "/", [this](HttpRequest& request) {
+    http->Route("GET", "/", Access::kUser, [this](HttpRequest& request) {
       return HttpResponse::Html(HtmlPage(options_.links.Header(request, ClusterPart::kNone),
                                          "JournalNode " + RpcAddressText(),
                                          JournalTable(*host_) + HtmlMetricsLinks()));

@@ -23,7 +23,7 @@ inline constexpr size_t kMaxLineBody = 128 << 10;
 inline constexpr char kLineMethod[] = "/tusk.Journal/Line";
 
 enum class LineTag : uint8_t {
-  kHello,   // The body is a signature (common/grpc/cluster_secret.h).
+  kHello,   // The body is a signature (common/security/cluster_secret.h).
   kCall,    // The body is what kJournalCallMethod takes (journal_codec.h).
   kRead,    // The body is what kJournalReadMethod takes.
   kAnswer,  // The body is what these methods answer.

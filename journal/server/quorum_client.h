@@ -15,7 +15,7 @@
 #include "common/concurrent/notification.h"
 #include "common/concurrent/thread_pool.h"
 #include "common/concurrent/timer.h"
-#include "common/grpc/cluster_secret.h"
+#include "common/security/cluster_secret.h"
 #include "journal/quorum/quorum_admin.h"
 #include "journal/quorum/quorum_journal.h"
 #include "journal/server/journal_timeouts.h"

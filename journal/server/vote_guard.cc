@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "common/base/clock.h"
-#include "common/grpc/cluster_secret.h"
 #include "common/grpc/transport.h"
+#include "common/security/cluster_secret.h"
 #include "journal/quorum/release_votes.h"
 #include "journal/server/quorum_client.h"
 

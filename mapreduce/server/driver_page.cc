@@ -7,6 +7,7 @@
 #include <system_error>
 
 #include "common/base/log.h"
+#include "common/base/web_url.h"
 #include "common/concurrent/start_thread.h"
 #include "common/config/engine_keys.h"
 #include "common/config/resource_managers.h"
@@ -34,7 +35,7 @@ std::string UrlOf(const Configuration& configuration, const StatusOr<std::string
   if (!address.ok() || !manager.ok()) return "";
   if (IsAnyHost(address->host))
     address->host = IsAnyHost(manager->host) ? "localhost" : manager->host;
-  return "http://" + address->ToString() + path;
+  return WebUrl(address->ToString()) + path;
 }
 
 }  // namespace
@@ -60,7 +61,7 @@ Status DriverPage::Listen(const HostPort& address, const ClusterLinks& links,
                                                      .max_body_bytes = 0,
                                                      .max_connections = 64,
                                                      .send_timeout = std::chrono::seconds(5)});
-  server->Route("GET", "/", [driver, links](HttpRequest& request) {
+  server->Route("GET", "/", Access::kSigned, [driver, links](HttpRequest& request) {
     ProgramDetail detail;
     const ProgramStatus status = driver->Snapshot(&detail);
     return HttpResponse::Html(RenderJobPage(status, detail, Clock::Real()->WallMillis(),
@@ -71,7 +72,7 @@ Status DriverPage::Listen(const HostPort& address, const ClusterLinks& links,
   } catch (const std::system_error& error) {
     return NoThreadError(error);
   }
-  url_ = "http://" + HostPort{address.host, server->port()}.ToString();
+  url_ = WebUrl(HostPort{address.host, server->port()}.ToString());
   server_ = std::move(server);
   return Status::Ok();
 }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/log.h"
+#include "common/base/web_url.h"
 #include "common/concurrent/long_wait.h"
 #include "common/concurrent/start_thread.h"
 
@@ -447,7 +448,7 @@ void RunnerPool::PostLaunchLocked(const Runner& runner) {
   const yarnlite::Container& container = runner.granted.container;
   const std::string id = container.id.ToString();
   driver_->ExpectRunner(id, runner.host(),
-                        "http://" + container.node_http_address + "/node/containerlogs/" + id,
+                        WebUrl(container.node_http_address) + "/node/containerlogs/" + id,
                         runner.fitness);
   starter_.Post([this, runner] { Launch(runner); });
 }

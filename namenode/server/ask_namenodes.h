@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "common/base/status.h"
-#include "common/grpc/cluster_secret.h"
+#include "common/security/cluster_secret.h"
 #include "namenode/ha/new_log.h"
 #include "namenode/server/nameservice.h"
 

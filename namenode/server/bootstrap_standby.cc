@@ -6,8 +6,8 @@
 #include <thread>
 #include <utility>
 
-#include "common/grpc/cluster_secret.h"
 #include "common/kv/leveldb_store.h"
+#include "common/security/cluster_secret.h"
 #include "namenode/edits/image_copy.h"
 #include "namenode/edits/storage_dir.h"
 #include "namenode/link/remote_namenode.h"

@@ -12,7 +12,7 @@
 #include "common/base/status.h"
 #include "common/concurrent/executor.h"
 #include "common/concurrent/timer.h"
-#include "common/grpc/cluster_secret.h"
+#include "common/security/cluster_secret.h"
 #include "journal/log/journal.h"
 #include "journal/quorum/journal_status.h"
 #include "journal/server/vote_guard.h"

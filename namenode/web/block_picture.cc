@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/text.h"
+#include "common/base/web_url.h"
 #include "common/http/daemon_page.h"
 #include "common/net/host_port.h"
 #include "namenode/blocks/block_manager.h"
@@ -69,7 +70,7 @@ Html MissingBlocksAlert(const std::vector<std::string>& numbers) {
 }  // namespace
 
 Html LinkToDatanode(const DatanodeId& id) {
-  return HtmlLink("http://" + HostPort{id.ip_addr, id.info_port}.ToString() + "/", id.XferAddr());
+  return HtmlLink(WebUrl(HostPort{id.ip_addr, id.info_port}.ToString()) + "/", id.XferAddr());
 }
 
 BlockPicture DrawBlocks(const NamenodeView& view, const std::vector<LocatedBlock>& blocks) {

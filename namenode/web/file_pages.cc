@@ -254,23 +254,25 @@ void AddFilePages(HttpServer* server, const NamenodeView& view, const WebOptions
   using file_pages::Content;
   using file_pages::Visit;
   const auto add = [&](const char* route, StatusOr<Content> (*make)(const Visit&)) {
-    server->RouteRelay("GET", route, options.service.guard.Around([=](HttpRequest& request) {
-      const std::string user(request.Query("user.name"));
-      const Visit visit{view, options, request,
-                        "/" + JoinWith(SplitNonEmpty(request.Query("path"), '/'), "/"),
-                        user.empty() ? options.service.default_user : user};
-      const StatusOr<Content> content = make(visit);
-      const std::string problem = content.status().reason() == Reason::kStandby
-                                      ? "This NameNode is a standby. The active one shows the "
-                                        "files: its link is at the top."
-                                      : content.status().message();
-      const Content shown = content.value_or({file_pages::GoToForm(visit) + HtmlAlert(problem)});
-      HttpResponse response = HttpResponse::Html(
-          HtmlPage(links.Header(request, ClusterPart::kFiles), BaseName(visit.path),
-                   file_pages::Trail(visit) + shown.body, shown.refresh_seconds));
-      response.status = HttpStatusOf(content.status().code());
-      return response;
-    }));
+    server->RouteRelay(
+        "GET", route, Access::kOwner, options.service.guard.Around([=](HttpRequest& request) {
+          const std::string user(request.Query("user.name"));
+          const Visit visit{view, options, request,
+                            "/" + JoinWith(SplitNonEmpty(request.Query("path"), '/'), "/"),
+                            user.empty() ? options.service.default_user : user};
+          const StatusOr<Content> content = make(visit);
+          const std::string problem = content.status().reason() == Reason::kStandby
+                                          ? "This NameNode is a standby. The active one shows the "
+                                            "files: its link is at the top."
+                                          : content.status().message();
+          const Content shown =
+              content.value_or({file_pages::GoToForm(visit) + HtmlAlert(problem)});
+          HttpResponse response = HttpResponse::Html(
+              HtmlPage(links.Header(request, ClusterPart::kFiles), BaseName(visit.path),
+                       file_pages::Trail(visit) + shown.body, shown.refresh_seconds));
+          response.status = HttpStatusOf(content.status().code());
+          return response;
+        }));
   };
   add("/files", file_pages::FolderOrFile);
   add("/files/largest", file_pages::Largest);

@@ -8,6 +8,7 @@
 
 #include "common/base/quantity.h"
 #include "common/base/text.h"
+#include "common/base/web_url.h"
 #include "common/http/daemon_page.h"
 #include "namenode/ha/health_monitor.h"
 #include "namenode/namesystem/namesystem.h"
@@ -151,8 +152,7 @@ Html Journalnodes(const NamenodeView& view) {
     Html name = status.name;
     if (const auto rpc = ParseHostPort(status.name, 0);
         rpc.ok() && status.state.http_port != 0 && status.error.empty()) {
-      name =
-          HtmlLink("http://" + HostPort{rpc->host, status.state.http_port}.ToString() + "/", name);
+      name = HtmlLink(WebUrl(HostPort{rpc->host, status.state.http_port}.ToString()) + "/", name);
     }
     rows.push_back({name, HtmlState(JournalStateText(journal)), GroupedText(journal.lag_edits)});
   }
@@ -194,19 +194,19 @@ void AddNamenodePages(HttpServer* server, const NamenodeView& view, const WebOpt
   AddFilePages(server, view, options, links);
   AddWebHdfs(server, view, options);
   const BrowserGuard& guard = options.service.guard;
-  server->Route("GET", "/",
+  server->Route("GET", "/", Access::kUser,
                 [view, links](HttpRequest& request) { return StatusPage(view, links, request); });
   // Guides to Hadoop name these two pages.
-  server->Route("GET", "/dfshealth.html",
+  server->Route("GET", "/dfshealth.html", Access::kUser,
                 [](HttpRequest&) { return HttpResponse::Redirect("/", 302); });
-  server->Route("GET", "/explorer.html",
+  server->Route("GET", "/explorer.html", Access::kUser,
                 [](HttpRequest&) { return HttpResponse::Redirect("/files", 302); });
   // Load balancers ask this: 200 where writes may go.
-  server->Route("GET", "/isActive", [view](HttpRequest&) {
+  server->Route("GET", "/isActive", Access::kPublic, [view](HttpRequest&) {
     return view.IsActive() ? HttpResponse::Text(200, "I am Active!\n")
                            : HttpResponse::Text(405, "I am not Active!\n");
   });
-  server->Route("GET", "/imagetransfer",
+  server->Route("GET", "/imagetransfer", Access::kAdministrator,
                 guard.Around([view](HttpRequest& request) { return SendImage(view, request); }));
   const HttpHandler answer_fsck = [view](HttpRequest& request) {
     if (const Status looks = CheckBrowserOnlyLooks(request); !looks.ok())
@@ -219,7 +219,7 @@ void AddNamenodePages(HttpServer* server, const NamenodeView& view, const WebOpt
     return HttpResponse::Stream(RunFsck(view, std::move(fsck).value()),
                                 "text/plain; charset=utf-8");
   };
-  server->Route("GET", "/fsck", guard.Around(answer_fsck));
+  server->Route("GET", "/fsck", Access::kOwner, guard.Around(answer_fsck));
 }
 
 }  // namespace tusk::namenode

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/text.h"
+#include "common/base/web_url.h"
 #include "common/webhdfs/service.h"
 #include "namenode/blocks/datanode_manager.h"
 
@@ -46,7 +47,7 @@ bool IsExcluded(const DatanodeId& node, std::string_view excluded) {
 
 std::string SecondStepUrl(const NamenodeView& view, const DatanodeId& node,
                           const webhdfs::Request& request) {
-  std::string url = "http://" + HostPort{node.host_name, node.info_port}.ToString() +
+  std::string url = WebUrl(HostPort{node.host_name, node.info_port}.ToString()) +
                     webhdfs::kPathPrefix + PercentEncode(request.path, "/") + "?op=" + request.op;
   const auto pass = [&](std::initializer_list<const char*> names) {
     for (const std::string name : names) {

@@ -1,7 +1,7 @@
 // DIGEST-MD5 text in both directions, tokens, credentials files, and the signatures of inside calls
 // and of requests for files. Nothing but the right proof is taken.
 #include "common/base/check.h"
-#include "common/grpc/cluster_secret.h"
+#include "common/security/cluster_secret.h"
 #include "common/security/credentials.h"
 #include "common/security/request_signature.h"
 #include "common/security/sasl.h"

@@ -6,7 +6,7 @@
 
 #include "common/config/resource_managers.h"
 #include "common/config/yarn_keys.h"
-#include "common/security/user.h"
+#include "common/rpc/login.h"
 #include "yarnlite/client/client_address.h"
 
 namespace tusk::yarnlite {
@@ -46,7 +46,9 @@ StatusOr<ProxyOptions> ProxyOptions::FromConfiguration(const Configuration& conf
     ASSIGN_OR_RETURN(options.client_addresses,
                      ParsedAddresses(configuration, keys::kResourceManagerAddress));
   }
-  ASSIGN_OR_RETURN(options.user, CurrentUserName());
+  ASSIGN_OR_RETURN(const RpcIdentity identity, LogIn(configuration));
+  options.user = identity.user;
+  options.login = identity.login;
   ASSIGN_OR_RETURN(options.local_address, LocalAddress(configuration));
   ASSIGN_OR_RETURN(options.max_wait, configuration.Get(keys::kResourceManagerMaxWait));
   if (options.max_wait < Duration(0)) options.max_wait = Duration::max();
@@ -75,7 +77,8 @@ RpcServiceOptions ResourceManagerProxy::ServiceOptions(const std::string& protoc
   service.protocol = protocol;
   service.server_name = "ResourceManager";
   service.addresses = options_.addresses;
-  service.identity = {.user = token.has_value() ? "" : options_.user, .token = token};
+  service.identity = token ? RpcIdentity{.token = token}
+                           : RpcIdentity{.user = options_.user, .login = options_.login};
   service.retry = {.max_retries = 0,
                    .max_failovers = static_cast<int>(options_.addresses.size()) - 1,
                    .base_delay = Duration(0)};
@@ -93,7 +96,8 @@ size_t ResourceManagerProxy::IndexOf(const HostPort& server) const {
 
 // Only the active one answers this call. The admin port would tell too, but may be closed to users.
 void ResourceManagerProxy::AskIfActive(const HostPort& server, std::function<void(bool)> done) {
-  rpc_.Start(options_.client_addresses.at(IndexOf(server)), {.user = options_.user},
+  rpc_.Start(options_.client_addresses.at(IndexOf(server)),
+             {.user = options_.user, .login = options_.login},
              {.protocol = kApplicationClientProtocol,
               .method = "getClusterMetrics",
               .body = std::make_shared<const std::string>(),

@@ -29,6 +29,7 @@ struct ProxyOptions {
   // The client ports of a pair, in the same order. There they are asked whether they are active.
   std::vector<HostPort> client_addresses;
   std::string user;
+  Login login;                // It is empty without secure mode.
   std::string local_address;  // Outgoing sockets are bound to it, unless it is empty.
   Duration call_timeout = std::chrono::seconds(60);
   // How long a call is repeated while no ResourceManager has ever answered: the cluster is probably

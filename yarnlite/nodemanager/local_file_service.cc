@@ -71,7 +71,7 @@ StatusOr<int> OpenConfined(const std::string& directory, const std::string& path
 
 void LocalFileService::AddTo(HttpServer* server) {
   for (const char* const method : {"GET", "POST"}) {
-    server->Route(method, "/files/{application}/{path*}",
+    server->Route(method, "/files/{application}/{path*}", Access::kSigned,
                   [this](HttpRequest& request) { return Serve(request); });
   }
 }

@@ -137,7 +137,8 @@ std::string Hash(std::string_view secret, std::string_view text) {
 
 void ShuffleHandler::AddTo(HttpServer* server) {
   // Java reducers may stall in the middle of an answer. They shall not hold the other jobs' threads.
-  server->RouteRelay("GET", "/mapOutput", [this](HttpRequest& request) { return Serve(request); });
+  server->RouteRelay("GET", "/mapOutput", Access::kSigned,
+                     [this](HttpRequest& request) { return Serve(request); });
 }
 
 void ShuffleHandler::Register(const ApplicationId& application, const std::string& secret,

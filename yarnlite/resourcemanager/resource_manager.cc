@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "common/base/log.h"
+#include "common/base/web_url.h"
 #include "common/security/digest.h"
 #include "yarnlite/api/text_limits.h"
 #include "yarnlite/resourcemanager/state/state_log.h"
@@ -183,19 +184,19 @@ ApplicationReport ResourceManager::ReportLocked(const Application& application,
   const bool cut_short = application.is_tusk() && IsFinal(application.state) &&
                          application.state != ApplicationState::kFinished;
   if (cut_short) {
-    report.original_tracking_url = options_.history_address.empty()
-                                       ? "N/A"
-                                       : "http://" + options_.history_address + "/jobhistory/job/" +
-                                             application.id().ToString();
+    report.original_tracking_url =
+        options_.history_address.empty()
+            ? "N/A"
+            : WebUrl(options_.history_address) + "/jobhistory/job/" + application.id().ToString();
   }
   // The masters of Spark and MapReduce answer only the proxy.
   if ((cut_short || !application.is_tusk()) && !options_.web_address.empty()) {
     report.tracking_url =
-        "http://" + options_.web_address + "/proxy/" + application.id().ToString() + "/";
+        WebUrl(options_.web_address) + "/proxy/" + application.id().ToString() + "/";
   }
   if (report.tracking_url.empty() && !options_.web_address.empty()) {
     report.tracking_url =
-        "http://" + options_.web_address + "/cluster/app/" + application.id().ToString();
+        WebUrl(options_.web_address) + "/cluster/app/" + application.id().ToString();
   }
   const bool owner = user != nullptr && user->name == application.user;
   if (application.submission.unmanaged && owner && attempt != nullptr && !attempt->ended()) {

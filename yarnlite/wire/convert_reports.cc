@@ -1,3 +1,4 @@
+#include "common/base/web_url.h"
 #include "proto/hadoop/security.pb.h"
 #include "proto/hadoop/yarn_protos.pb.h"
 #include "proto/hadoop/yarn_reports.pb.h"
@@ -161,11 +162,11 @@ void ToProto(const ContainerReport& report, proto::yarn::ContainerReportProto* o
   out->set_creation_time(report.creation_time_ms);
   out->set_finish_time(report.finish_time_ms);
   out->set_diagnostics_info(report.diagnostics);
-  out->set_log_url("http://" + report.node_http_address + "/node/containerlogs/" +
+  out->set_log_url(WebUrl(report.node_http_address) + "/node/containerlogs/" +
                    report.id.ToString());
   out->set_container_exit_status(report.exit_status);
   out->set_container_state(static_cast<proto::yarn::ContainerStateProto>(report.state));
-  out->set_node_http_address("http://" + report.node_http_address);
+  out->set_node_http_address(WebUrl(report.node_http_address));
   out->set_executiontype(proto::yarn::GUARANTEED);
 }
 
@@ -174,7 +175,7 @@ StatusOr<ContainerReport> FromProto(const proto::yarn::ContainerReportProto& in)
   ASSIGN_OR_RETURN(report.id, FromProto(in.container_id()));
   ASSIGN_OR_RETURN(report.node, FromProto(in.node_id()));
   report.node_http_address = in.node_http_address();
-  if (report.node_http_address.starts_with("http://")) report.node_http_address.erase(0, 7);
+  report.node_http_address = std::string(WithoutWebScheme(report.node_http_address));
   report.resource = FromProto(in.resource());
   report.priority = in.priority().priority();
   report.state = static_cast<ContainerState>(in.container_state());

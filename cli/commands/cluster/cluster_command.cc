@@ -17,6 +17,7 @@
 #include "cli/commands/cluster/site_files.h"
 #include "cli/commands/cluster/worker_disks.h"
 #include "cli/option_parser.h"
+#include "common/base/web_url.h"
 #include "common/config/configuration.h"
 #include "common/config/disk_keys.h"
 
@@ -123,8 +124,7 @@ std::string AbsolutePath(const std::string& path) {
 
 std::string Http(const DaemonSpec& spec) {
   for (const DaemonSpec::Port& port : spec.ports) {
-    if (port.what == "http")
-      return "http://" + HostPort{spec.address, port.number}.ToString() + "/";
+    if (port.what == "http") return WebUrl(HostPort{spec.address, port.number}.ToString()) + "/";
   }
   return {};
 }

@@ -81,7 +81,7 @@ int RunEvents(const AdminCall& call) {
   if (!options.ok()) return Complain(call.name, options.status());
   RpcServiceOptions service;
   service.addresses = options->namenodes;
-  service.identity.user = options->user;
+  service.identity = options->identity();
   service.retry = options->retry;
   RpcClient rpc(options->rpc);
   EventStub namenode(&rpc, std::move(service));

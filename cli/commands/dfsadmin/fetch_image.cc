@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cli/web_addresses.h"
+#include "common/base/web_url.h"
 #include "common/http/http_client.h"
 #include "common/io/env.h"
 #include "common/security/user.h"
@@ -44,13 +45,13 @@ StatusOr<std::string> Download(const HostPort& server, File* file) {
   ASSIGN_OR_RETURN(const HttpClientResponse response,
                    http.Send(request, [&](std::string_view piece) { return file->Append(piece); }));
   if (response.status != 200) {
-    return UnavailableError("http://" + server.ToString() + " answered " +
+    return UnavailableError(WebUrl(server.ToString()) + " answered " +
                             std::to_string(response.status) + ": " +
                             response.body.substr(0, response.body.find('\n')));
   }
   std::string name(response.headers.Get("X-Image-Edits-Name"));
   if (name.empty() || name.find('/') != std::string::npos) {
-    return DataLossError("http://" + server.ToString() + " answered without the image's name");
+    return DataLossError(WebUrl(server.ToString()) + " answered without the image's name");
   }
   RETURN_IF_ERROR(file->Sync());
   RETURN_IF_ERROR(file->Close());

@@ -10,7 +10,7 @@ namespace {
 RpcServiceOptions ServiceOf(const client::ClientOptions& options) {
   RpcServiceOptions service;
   service.addresses = options.namenodes;
-  service.identity.user = options.user;
+  service.identity = options.identity();
   service.retry = options.retry;
   return service;
 }

@@ -10,6 +10,7 @@
 #include "cli/web_addresses.h"
 #include "client/file_system.h"
 #include "common/base/text.h"
+#include "common/base/web_url.h"
 #include "common/http/http_client.h"
 #include "common/net/host_port.h"
 
@@ -93,7 +94,7 @@ Status AskFsck(const HostPort& server, const std::string& target,
                      return Status::Ok();
                    }));
   if (response.status == 200) return Status::Ok();
-  return UnavailableError("http://" + server.ToString() + " answered " +
+  return UnavailableError(WebUrl(server.ToString()) + " answered " +
                           std::to_string(response.status) + ": " +
                           response.body.substr(0, response.body.find('\n')));
 }

@@ -18,9 +18,9 @@ StatusOr<Workers> Workers::Connect(const Configuration& conf) {
   }
   ASSIGN_OR_RETURN(const auto options, client::ReadClientOptions(conf, workers.uri, ""));
   workers.admin = std::make_shared<WorkerAdminStub>(
-      options.rpc, RpcServiceOptions{.addresses = options.namenodes,
-                                     .identity = {.user = options.user},
-                                     .retry = options.retry});
+      options.rpc,
+      RpcServiceOptions{
+          .addresses = options.namenodes, .identity = options.identity(), .retry = options.retry});
   return workers;
 }
 

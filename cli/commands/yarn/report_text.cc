@@ -3,6 +3,8 @@
 #include <cstdio>
 #include <ctime>
 
+#include "common/base/web_url.h"
+
 namespace tusk::cli {
 namespace {
 
@@ -63,8 +65,8 @@ std::string MasterOf(const AttemptReport& attempt) {
 }
 
 std::string LogAddress(const ContainerReport& container, const std::string& user) {
-  return "http://" + container.node_http_address + "/node/containerlogs/" +
-         container.id.ToString() + "/" + user;
+  return WebUrl(container.node_http_address) + "/node/containerlogs/" + container.id.ToString() +
+         "/" + user;
 }
 
 class Lines {

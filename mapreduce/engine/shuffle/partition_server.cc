@@ -19,7 +19,7 @@ PartitionServer::PartitionServer(Options options, const MapOutputStore* store)
   http.threads = 4;
   http_ = std::make_unique<HttpServer>(http);
   for (const char* const method : {"GET", "POST"}) {
-    http_->Route(method, std::string(kPathPrefix) + "{path*}",
+    http_->Route(method, std::string(kPathPrefix) + "{path*}", Access::kSigned,
                  [this](HttpRequest& request) { return Serve(request); });
   }
 }

@@ -129,13 +129,13 @@ Status Run(const Configuration& conf, const std::vector<std::string>& words) {
     return links.Header(request, ClusterPart::kHistory);
   };
   for (const char* path : {"/", "/jobhistory"}) {
-    web.Route("GET", path,
+    web.Route("GET", path, Access::kUser,
               [&](HttpRequest& request) { return ListPage(history, header(request)); });
   }
-  web.Route("GET", "/jobhistory/job/{id}", [&](HttpRequest& request) {
+  web.Route("GET", "/jobhistory/job/{id}", Access::kOwner, [&](HttpRequest& request) {
     return JobPage(history, header(request), request.parameters["id"]);
   });
-  web.Route("GET", "/jobhistory/job/{id}/log", [&](HttpRequest& request) {
+  web.Route("GET", "/jobhistory/job/{id}/log", Access::kOwner, [&](HttpRequest& request) {
     return ToFailedTaskLog(history, header(request), request.parameters["id"]);
   });
   RETURN_IF_ERROR(web.Start().WithContext(keys::kHistoryWebAddress.name));

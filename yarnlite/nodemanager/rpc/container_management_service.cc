@@ -16,7 +16,7 @@ using namespace proto::yarn;  // NOLINT: only messages of this protocol
 constexpr const char* kProtocol = "org.apache.hadoop.yarn.api.ContainerManagementProtocolPB";
 
 StatusOr<ApplicationAttemptId> CallerOf(const RpcCall& call) {
-  if (!call.peer().token_authenticated) {
+  if (call.user().method != AuthMethod::kServiceToken) {
     return UnauthenticatedError("No NMToken found for user " + call.user().name, Reason::kYarn);
   }
   return ApplicationAttemptId::Parse(call.user().name);

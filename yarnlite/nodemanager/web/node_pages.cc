@@ -138,7 +138,7 @@ HttpResponse ApplicationLogs(const NodeManager& core, const std::string& text) {
 
 void AddNodePages(HttpServer* server, const NodeManager* core, const ClusterLinks& links) {
   for (const char* path : {"/", "/node"}) {
-    server->Route("GET", path, [core, links](HttpRequest& request) {
+    server->Route("GET", path, Access::kUser, [core, links](HttpRequest& request) {
       return StatePage(*core, links.Header(request, ClusterPart::kWorkers));
     });
   }
@@ -149,15 +149,17 @@ void AddNodePages(HttpServer* server, const NodeManager* core, const ClusterLink
   const auto text = [core](HttpRequest& request) { return LogText(*core, request); };
   // Hadoop has the same pages in two places, with the application's owner in their address.
   for (const std::string place : {"/node/containerlogs", "/containerlogs"}) {
-    server->Route("GET", place + "/{container}", list);
-    server->Route("GET", place + "/{container}/{file}", [core, list, text](HttpRequest& request) {
-      return NamesOwner(*core, request) ? list(request) : text(request);
-    });
-    server->Route("GET", place + "/{container}/{user}/{file}", text);
+    server->Route("GET", place + "/{container}", Access::kOwner, list);
+    server->Route("GET", place + "/{container}/{file}", Access::kOwner,
+                  [core, list, text](HttpRequest& request) {
+                    return NamesOwner(*core, request) ? list(request) : text(request);
+                  });
+    server->Route("GET", place + "/{container}/{user}/{file}", Access::kOwner, text);
   }
-  server->Route("GET", "/ws/v1/node/applications/{application}/logs", [core](HttpRequest& request) {
-    return ApplicationLogs(*core, request.parameters["application"]);
-  });
+  server->Route("GET", "/ws/v1/node/applications/{application}/logs", Access::kOwner,
+                [core](HttpRequest& request) {
+                  return ApplicationLogs(*core, request.parameters["application"]);
+                });
 }
 
 MetricsBean AddNodeBean(MetricsRegistry* registry, const NodeManager* core,

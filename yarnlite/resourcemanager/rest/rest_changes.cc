@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "common/base/web_url.h"
 #include "common/config/configuration.h"
 #include "common/config/http_keys.h"
 #include "common/config/yarn_keys.h"
@@ -42,8 +43,8 @@ StatusOr<HttpResponse> NewApplicationByRest(ResourceManager* core, const User&, 
 StatusOr<HttpResponse> SubmitByRest(ResourceManager* core, const User& user, HttpRequest& request) {
   ASSIGN_OR_RETURN(ApplicationSubmission submission, ParseSubmissionJson(request.body));
   HttpResponse accepted = HttpResponse::Empty(202);
-  accepted.headers.Add("Location", "http://" + std::string(request.headers.Get("Host")) +
-                                       "/ws/v1/cluster/apps/" + submission.id.ToString());
+  accepted.headers.Add("Location", WebUrl(request.headers.Get("Host")) + "/ws/v1/cluster/apps/" +
+                                       submission.id.ToString());
   RETURN_IF_ERROR(core->Submit(user, std::move(submission)));
   return accepted;
 }
@@ -93,7 +94,7 @@ void AddRestChanges(HttpServer* server, ResourceManager* core, GroupMapping* gro
       user.groups = groups->ResolveNow(user.name);
       return change(core, user, request);
     };
-    server->RouteRelay(method, path, RestHandler(handle));
+    server->RouteRelay(method, path, Access::kOwner, RestHandler(handle));
   };
   add("POST", "/ws/v1/cluster/apps/new-application", NewApplicationByRest);
   add("POST", "/ws/v1/cluster/apps", SubmitByRest);

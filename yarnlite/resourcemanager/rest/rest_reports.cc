@@ -342,9 +342,9 @@ void AddRestReports(HttpServer* server, const ResourceManager* core) {
       ASSIGN_OR_RETURN(const Json json, make(*core, request));
       return HttpResponse::Json(json.Text());
     };
-    server->Route("GET", "/ws/v1/cluster" + path, RestHandler(handle));
+    server->Route("GET", "/ws/v1/cluster" + path, Access::kUser, RestHandler(handle));
     // Java's clients ask this first, to learn whether they have to log in.
-    server->Route("OPTIONS", "/ws/v1/cluster" + path,
+    server->Route("OPTIONS", "/ws/v1/cluster" + path, Access::kUser,
                   [](HttpRequest&) { return HttpResponse::Empty(); });
   };
   add("", InfoJson);

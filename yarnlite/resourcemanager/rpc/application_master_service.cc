@@ -15,7 +15,7 @@ using namespace proto::yarn;  // NOLINT: only messages of this protocol
 constexpr const char* kMasterProtocol = "org.apache.hadoop.yarn.api.ApplicationMasterProtocolPB";
 
 StatusOr<ApplicationAttemptId> CallerOf(const RpcCall& call) {
-  if (!call.peer().token_authenticated) {
+  if (call.user().method != AuthMethod::kServiceToken) {
     return UnauthenticatedError("No AMRMToken found for user " + call.user().name, Reason::kYarn);
   }
   return ApplicationAttemptId::Parse(call.user().name);

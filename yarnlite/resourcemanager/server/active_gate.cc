@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "common/base/web_url.h"
 #include "proto/hadoop/ha_service.pb.h"
 #include "yarnlite/resourcemanager/rpc/ha_service.h"
 
@@ -122,7 +123,7 @@ HttpResponse ActiveGate::Answer(HttpRequest& request, const HttpHandler& handler
   const PeerResourceManager* peer = answer.get();
   if (peer == nullptr) return TryAgainLater(Refusal());
   const char* slash = request.target.starts_with('/') ? "" : "/";
-  const std::string location = "http://" + peer->web.ToString() + slash + request.target;
+  const std::string location = WebUrl(peer->web.ToString()) + slash + request.target;
   HttpResponse response = HttpResponse::Redirect(location);
   response.body =
       "This is standby RM. The redirect url is: " + location + "\n";  // Tools look for it.

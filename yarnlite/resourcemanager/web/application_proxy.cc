@@ -247,10 +247,10 @@ std::string FailureLogUrl(const ResourceManager& core, const ApplicationReport& 
 void AddApplicationProxy(HttpServer* server, const ResourceManager* core,
                          const ClusterLinks& links) {
   const auto proxy = std::make_shared<ApplicationProxy>(core, links);
-  server->RouteRelay("GET", "/proxy/{id}/{rest*}",
+  server->RouteRelay("GET", "/proxy/{id}/{rest*}", Access::kOwner,
                      [proxy](HttpRequest& request) { return proxy->Handle(request); });
   // AmIpFilter sends those here who came to a master directly.
-  server->Route("GET", "/proxy/redirect/{id}/{rest*}", [](HttpRequest& request) {
+  server->Route("GET", "/proxy/redirect/{id}/{rest*}", Access::kOwner, [](HttpRequest& request) {
     const auto id = ApplicationId::Parse(request.parameters["id"]);
     if (!id.ok()) return HttpResponse::Error(id.status());
     return HttpResponse::Redirect("/proxy/" + id->ToString() + RestOf(request, id->ToString()),

@@ -20,7 +20,7 @@ class ApplicationProxyTest : public ResourceManagerTest {
   static constexpr int kOpenRequests = 8;
 
   void SetUp() override {
-    master_.Route("GET", "/{path*}", [this](HttpRequest& request) {
+    master_.Route("GET", "/{path*}", Access::kPublic, [this](HttpRequest& request) {
       if (request.path == "/moved") return HttpResponse::Redirect(master_url() + "/jobs/", 302);
       if (request.path == "/ui") return HttpResponse::Redirect("/ui/", 302);
       if (request.path == "/frozen") {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/text.h"
+#include "common/base/web_url.h"
 #include "common/config/configuration.h"
 #include "common/config/yarn_keys.h"
 #include "common/http/html.h"
@@ -64,7 +65,7 @@ std::string ApplicationOfPath(const HttpRequest& request) {
 }
 
 std::string SameTargetAt(const std::string& host, const HttpRequest& request) {
-  return "http://" + HostPort{host, VisitedAddress(request).port}.ToString() + request.target;
+  return WebUrl(HostPort{host, VisitedAddress(request).port}.ToString()) + request.target;
 }
 
 bool IsHtml(const HttpResponse& response) {
@@ -225,7 +226,7 @@ StatusOr<GatewayOptions> GatewayOptions::FromConfiguration(const Configuration& 
 void AddGateway(HttpServer* server, const GatewayOptions& options) {
   if (options.table_file.empty()) return;
   const auto gateway = std::make_shared<Gateway>(options);
-  server->RouteRelay("GET", std::string(kGatewayPrefix) + "{name}/{rest*}",
+  server->RouteRelay("GET", std::string(kGatewayPrefix) + "{name}/{rest*}", Access::kUser,
                      [gateway](HttpRequest& request) { return gateway->Relay(request); });
   server->WrapHandlers([gateway](HttpRequest& request, const HttpHandler& handler) {
     return gateway->Serve(request, handler);

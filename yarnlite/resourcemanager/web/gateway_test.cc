@@ -37,7 +37,7 @@ TEST(GatewayLinksTest, OnlyLinksToDaemonsAreRewritten) {
 class GatewayTest : public testing::Test {
  protected:
   void SetUp() override {
-    daemon_.Route("*", "/{path*}", [this](HttpRequest& request) {
+    daemon_.Route("*", "/{path*}", Access::kPublic, [this](HttpRequest& request) {
       if (request.path == "/moved") return HttpResponse::Redirect("http://" + address() + "/new");
       std::string seen = request.target + " from " + request.peer.host();
       if (request.headers.Has("Cookie")) seen += " with a cookie";
@@ -45,9 +45,9 @@ class GatewayTest : public testing::Test {
       return HttpResponse::Text(200, seen);
     });
     ASSERT_OK(daemon_.Start());
-    web_.Route("GET", "/proxy/{path*}",
+    web_.Route("GET", "/proxy/{path*}", Access::kPublic,
                [](HttpRequest&) { return HttpResponse::Html("<body><script></script>"); });
-    web_.Route("GET", "/standby",
+    web_.Route("GET", "/standby", Access::kPublic,
                [this](HttpRequest&) { return HttpResponse::Redirect("http://" + address()); });
     const std::string table = dir_.path() + "/table";
     ASSERT_OK(Env::Posix()->WriteFileAtomically(table, "nn " + address() + "\n"));

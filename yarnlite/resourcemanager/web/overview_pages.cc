@@ -6,6 +6,7 @@
 
 #include "common/base/clock.h"
 #include "common/base/quantity.h"
+#include "common/base/web_url.h"
 #include "common/http/daemon_page.h"
 #include "yarnlite/resourcemanager/web/application_proxy.h"
 #include "yarnlite/resourcemanager/web/page_text.h"
@@ -90,7 +91,7 @@ HttpResponse WorkersPage(const ResourceManager& core, const PageHeader& header,
     const bool answers = node.state == NodeState::kRunning || node.state == NodeState::kUnhealthy ||
                          node.state == NodeState::kDecommissioning;
     const Html name = node.id.ToString();
-    rows.push_back({answers ? HtmlLink("http://" + node.http_address + "/", name) : name,
+    rows.push_back({answers ? HtmlLink(WebUrl(node.http_address) + "/", name) : name,
                     HtmlState(NodeStateName(node.state)),
                     HtmlSecondsSince(node.last_health_report_ms), node.rack, node.containers,
                     MemoryOf(node.used, node.capability), CoresOf(node.used, node.capability),
@@ -159,18 +160,18 @@ HttpResponse ApplicationPage(const ResourceManager& core, const PageHeader& head
 
 void AddOverviewPages(HttpServer* server, const ResourceManager* core, const ClusterLinks& links) {
   for (const char* path : {"/", "/cluster"}) {
-    server->Route("GET", path, [core, links](HttpRequest& request) {
+    server->Route("GET", path, Access::kUser, [core, links](HttpRequest& request) {
       return JobsPage(*core, links.Header(request, ClusterPart::kJobs));
     });
   }
-  server->Route("GET", "/cluster/nodes", [core, links](HttpRequest& request) {
+  server->Route("GET", "/cluster/nodes", Access::kUser, [core, links](HttpRequest& request) {
     return WorkersPage(*core, links.Header(request, ClusterPart::kWorkers),
                        links.DatanodesUrl(request));
   });
-  server->Route("GET", "/cluster/scheduler", [core, links](HttpRequest& request) {
+  server->Route("GET", "/cluster/scheduler", Access::kUser, [core, links](HttpRequest& request) {
     return QueuePage(*core, links.Header(request, ClusterPart::kJobs), ClusterTiles(*core));
   });
-  server->Route("GET", "/cluster/app/{id}", [core, links](HttpRequest& request) {
+  server->Route("GET", "/cluster/app/{id}", Access::kOwner, [core, links](HttpRequest& request) {
     return ApplicationPage(*core, links.Header(request, ClusterPart::kJobs),
                            request.parameters["id"]);
   });

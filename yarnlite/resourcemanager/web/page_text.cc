@@ -4,6 +4,7 @@
 
 #include "common/base/quantity.h"
 #include "common/base/text.h"
+#include "common/base/web_url.h"
 
 namespace tusk::yarnlite {
 namespace {
@@ -41,7 +42,7 @@ std::string WithReadableResources(std::string_view diagnostics) {
 }
 
 std::string ContainerLogUrl(const std::string& node_http_address, const ContainerId& id) {
-  return "http://" + node_http_address + "/node/containerlogs/" + id.ToString();
+  return WebUrl(node_http_address) + "/node/containerlogs/" + id.ToString();
 }
 
 std::string MasterLogUrl(const ResourceManager& core, const ApplicationAttemptId& id) {

@@ -1,4 +1,4 @@
-#include "common/grpc/cluster_secret.h"
+#include "common/security/cluster_secret.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -75,6 +75,11 @@ std::string ClusterSecret::Digest(std::string_view method, std::string_view call
     text.push_back('\n');
   }
   return ToHex(HmacSha256(bytes_, text));
+}
+
+// Every text that Digest signs ends with a line feed, and this one does not.
+std::string ClusterSecret::DeriveKey(std::string_view purpose) const {
+  return HmacSha256(bytes_, std::string(purpose) + " key");
 }
 
 std::string ClusterSecret::Sign(std::string_view method, std::string_view caller,

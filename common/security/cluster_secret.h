@@ -1,4 +1,4 @@
-// The cluster secret: what one daemon of a cluster shows to another until there is mutual TLS.
+// The cluster secret: daemons authenticate each other by it, and derive all their keys from it.
 //
 // Every inside call carries, in one header, HMAC-SHA256(secret, method, caller, time, nonce):
 //   "1 <caller> <unix milliseconds> <nonce, hex> <hmac, hex>"
@@ -29,6 +29,8 @@ class ClusterSecret {
 
   std::string Digest(std::string_view method, std::string_view caller, std::string_view millis,
                      std::string_view nonce) const;
+  // 32 bytes that reveal neither the secret nor the key of another purpose.
+  std::string DeriveKey(std::string_view purpose) const;
 
  private:
   explicit ClusterSecret(std::string bytes) : bytes_(std::move(bytes)) {}

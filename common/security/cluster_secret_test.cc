@@ -1,4 +1,4 @@
-#include "common/grpc/cluster_secret.h"
+#include "common/security/cluster_secret.h"
 
 #include <gtest/gtest.h>
 #include <sys/stat.h>

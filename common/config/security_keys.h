@@ -1,0 +1,71 @@
+// Keys of core-site.xml about secure mode.
+//
+// A new key is declared here and entered in the list at the end (a test compares the two).
+#pragma once
+
+#include "common/config/config_key.h"
+
+namespace tusk::keys {
+
+inline constexpr BoolKey kSecureMode{
+    .name = "tusk.security.enabled",
+    .fallback = false,
+    .doc = "Secure mode: every port authenticates its callers. Set it on all machines alike."};
+inline constexpr BoolKey kEncryption{
+    .name = "tusk.security.encryption",
+    .fallback = false,
+    .doc = "Whether a secure cluster encrypts its traffic. Set it on all machines alike."};
+inline constexpr StringKey kTokenFile{
+    .name = "tusk.security.token.file",
+    .doc = "The user's token file, unless HADOOP_TOKEN_FILE_LOCATION names one."};
+inline constexpr BoolKey kUnixLogin{
+    .name = "tusk.security.unix-login",
+    .fallback = false,
+    .doc = "Whether each Unix account of a NameNode's machine is logged in under its own name."};
+inline constexpr BoolKey kTrustAllUsers{
+    .name = "tusk.security.trust-all-users",
+    .fallback = false,
+    .doc =
+        "Whether a secure worker without `tusk isolate` runs everybody's jobs. They can then read "
+        "the cluster secret."};
+inline constexpr DurationKey kKeyRollInterval{.name = "tusk.security.key.roll-interval",
+                                              .fallback = std::chrono::hours(24),
+                                              .min = std::chrono::minutes(1),
+                                              .doc = "How long one key signs new tokens."};
+inline constexpr DurationKey kRevocationPollInterval{
+    .name = "tusk.security.revocation.poll-interval",
+    .fallback = std::chrono::seconds(5),
+    .min = std::chrono::milliseconds(100),
+    .max = std::chrono::seconds(20),
+    .doc = "How often the other daemons ask the NameNode which tokens are still valid."};
+
+inline constexpr StringKey kTlsCertificateFile{
+    .name = "tusk.tls.certificate.file",
+    .doc =
+        "PEM file with this machine's certificate and its chain; empty: the cluster issues one."};
+inline constexpr StringKey kTlsKeyFile{
+    .name = "tusk.tls.key.file",
+    .fallback = "${tusk.tls.certificate.file}",
+    .doc = "PEM file with the private key of that certificate, without a passphrase."};
+inline constexpr StringKey kTlsAuthorityFile{
+    .name = "tusk.tls.authority.file",
+    .doc = "PEM file with the authorities by which clients check the daemons' certificates."};
+inline constexpr StringKey kTlsAuthority{
+    .name = "tusk.tls.authority",
+    .doc = "The text of that file, which takes its place. Jobs get it in their configuration."};
+
+inline constexpr KeyRef kSecurityKeys[] = {
+    &kSecureMode,
+    &kEncryption,
+    &kTokenFile,
+    &kUnixLogin,
+    &kTrustAllUsers,
+    &kKeyRollInterval,
+    &kRevocationPollInterval,
+    &kTlsCertificateFile,
+    &kTlsKeyFile,
+    &kTlsAuthorityFile,
+    &kTlsAuthority,
+};
+
+}  // namespace tusk::keys

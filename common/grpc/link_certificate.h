@@ -1,0 +1,26 @@
+// The certificate of one end of a gRPC link, issued from the secret that both ends hold. It is empty
+// unless the process encrypts its traffic.
+#pragma once
+
+#include "common/base/web_url.h"
+#include "common/grpc/transport.h"
+#include "common/security/certificates.h"
+
+namespace tusk {
+
+class LinkCertificate {
+ public:
+  explicit LinkCertificate(const ClusterSecret& secret) {
+    if (EncryptsTraffic()) issued_ = IssueCertificate(secret, {WireTls::kHost});
+  }
+
+  // The result points into this object.
+  WireTls texts() const {
+    return {issued_.authority.c_str(), issued_.certificate.c_str(), issued_.private_key.c_str()};
+  }
+
+ private:
+  IssuedCertificate issued_;
+};
+
+}  // namespace tusk

@@ -1,0 +1,47 @@
+// One way to authenticate a connection, on the server's side. Internal to common/rpc.
+//
+// Threads: not thread-safe; one object for each connection.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/net/byte_stream.h"
+#include "common/rpc/server.h"
+
+namespace tusk {
+
+class SaslMechanism {
+ public:
+  // What the server advertises.
+  struct Offer {
+    std::string method;     // "TOKEN"
+    std::string mechanism;  // "DIGEST-MD5"
+    std::string protocol;
+    std::string server_id;
+    std::string challenge;
+  };
+
+  virtual ~SaslMechanism() = default;
+  virtual Offer offer() const = 0;
+  // Returns the answer to the client's message, which may be empty.
+  virtual StatusOr<std::string> Evaluate(std::string_view response) = 0;
+  virtual bool is_complete() const = 0;
+
+  // Once it is complete:
+  virtual void DescribeCaller(RpcPeer* peer) const = 0;
+  // Fails once the caller's credentials have expired or were revoked.
+  virtual Status CheckStillValid() const = 0;
+  // What encrypts all later frames, or null.
+  virtual std::unique_ptr<StreamCipher> MakeCipher() const = 0;
+};
+
+// The mechanisms that a server with these options offers. Without any, callers state their names.
+// `channel_binding` is that of the connection's ByteStream.
+std::vector<std::unique_ptr<SaslMechanism>> OfferedMechanisms(const RpcServerOptions& options,
+                                                              const std::string& channel_binding);
+
+}  // namespace tusk
