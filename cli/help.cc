@@ -17,7 +17,7 @@ constexpr std::pair<std::string_view, std::string_view> kHelpSections[] = {
     {"Run a program", "submit,pyspark,sql,hive,mapred streaming,jar,job run"},
     {"Watch, break and compare",
      "yarn application,yarn logs,yarn top,mapred job,fsck,chaos,bench modes,bench skew"},
-    {"Set up", "install,uninstall,kernel,classpath,envvars,prefix"},
+    {"Set up", "install,uninstall,isolate,kernel,classpath,envvars,prefix"},
     {"Administer",
      "dfsadmin,haadmin,balancer,diskbalancer,maintenance,yarn rmadmin,yarn node,yarn queue"}};
 

@@ -26,6 +26,7 @@ endforeach()
 # Programs and libraries.
 install(TARGETS tusk ${daemons} DESTINATION ${home}/bin)
 install(TARGETS tusk-container-launcher tusk-container-executor DESTINATION ${home}/bin)
+install(TARGETS tusk_job_name DESTINATION ${home}/lib)
 install(TARGETS ${built_in_jobs} DESTINATION ${home}/bin/examples)
 install(TARGETS libtusk EXPORT TuskTargets DESTINATION ${home}/lib
         INCLUDES DESTINATION include include/tusk/detail)

@@ -12,6 +12,7 @@ from string import Template
 import staged_tree
 
 DEBIAN = Path(__file__).resolve().parent / "debian"
+HELPER_SETTINGS = "tusk-container-executor.conf"
 UNIT = {"options": "", "needs": "", "slice": "system.slice", "kill_mode": "mixed", "restart_seconds": "5"}
 # Keys stand in a unit and not in a site file where replacing or keeping the site files must not lose them.
 UNIT_DIFFERENCES = {
@@ -56,6 +57,7 @@ def add_system_files(root: Path) -> None:
     add_units(root)
     for file in (DEBIAN / "etc").iterdir():
         write(root / "etc/tusk" / file.name, file.read_text())
+    write(root / "usr/lib/tusk/bin" / HELPER_SETTINGS, (DEBIAN / HELPER_SETTINGS).read_text())
     write(root / "usr/lib/python3/dist-packages/tusk.pth", "/usr/lib/tusk/python\n")
     shutil.move(root / "usr/share/zsh/site-functions", root / "usr/share/zsh/vendor-completions")
     for path in (root / "usr/share").rglob("*"):  # The builder's umask shows in the files of a clone.

@@ -3,6 +3,7 @@
 #include <pthread.h>
 #include <signal.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 
 #include <cerrno>
 #include <cstdio>
@@ -58,6 +59,19 @@ void TellChildren(const std::string& config_dir) {
   const std::string folder = std::filesystem::absolute(config_dir, error).string();
   ::setenv("HADOOP_CONF_DIR", folder.c_str(), 1);
   ::unsetenv("TUSK_CONF_DIR");  // it would go before
+}
+
+// Logs name every user's files and jobs. Other accounts, and so jobs, can read neither them nor
+// any file that the daemon makes from now on.
+void CloseFilesToOthers(const std::string& log_file) {
+  const mode_t mask = ::umask(S_IRWXO);
+  ::umask(mask | S_IROTH);
+  for (const char* log : {log_file.c_str(), "/proc/self/fd/2"}) {
+    struct stat info{};
+    if (::stat(log, &info) != 0 || !S_ISREG(info.st_mode)) continue;
+    if (::chmod(log, info.st_mode & (S_IRWXU | S_IRWXG)) == 0) continue;
+    LOG_WARN("other accounts may be able to read this log error={}", ErrnoError(log, errno));
+  }
 }
 
 // They are set before any thread starts.
@@ -152,6 +166,8 @@ Status BeginDaemon(const std::string& name, const Configuration& conf) {
   if (!dir.empty()) options.file = dir + "/" + name + ".log";
   ASSIGN_OR_RETURN(options.level, conf.Get(keys::kLogLevel));
   RETURN_IF_ERROR(InitLogging(options));
+  ASSIGN_OR_RETURN(const bool secure, conf.Get(keys::kSecureMode));
+  if (secure) CloseFilesToOthers(options.file);
   RaiseDescriptorLimit();
   for (const std::string& warning : conf.warnings()) LOG_WARN("{}", warning);
   for (const std::string& warning : SiteWarnings(conf)) LOG_WARN("{}", warning);

@@ -11,7 +11,10 @@ package = os.path.dirname(os.path.abspath(__file__))
 sys.path[:] = [entry for entry in sys.path if os.path.realpath(entry) != os.path.realpath(package)]
 sys.path.insert(0, os.path.dirname(package))
 
-if sys.argv[1:2] in (["install"], ["uninstall"], ["lab"]):
+if "SUDO_USER" in os.environ:
+    sys.dont_write_bytecode = True  # The installation's owner could not remove root's files.
+
+if sys.argv[1:2] in (["install"], ["uninstall"], ["isolate"], ["lab"]):
     from tusk._setup.main import main
 elif sys.argv[1:2] in (["dfs"], ["distcp"]):
     from tusk._s3.main import main

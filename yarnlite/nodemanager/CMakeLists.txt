@@ -1,10 +1,9 @@
 tusk_library(yarnlite_supervisor SRCS supervisor.cc HEADERS none)
 tusk_program(tusk-container-launcher SRCS launcher_main.cc DEPS yarnlite_supervisor HEADERS none)
-tusk_program(tusk-container-executor SRCS executor_main.cc DEPS yarnlite_supervisor HEADERS none)
-target_link_options(tusk-container-executor PRIVATE LINKER:-z,relro,-z,now)
 tusk_library(
   yarnlite_nodemanager
-  SRCS cgroups.cc container_runner.cc containers.cc job_user.cc launch_script.cc local_dirs.cc local_file_service.cc
+  SRCS cgroups.cc container_executor.cc container_runner.cc containers.cc folder_acl.cc job_user.cc launch_script.cc
+       local_dirs.cc local_file_service.cc
        localizer.cc log_limits.cc logs.cc memory_watch.cc node_manager.cc recovery.cc shuffle_handler.cc state_store.cc unfit_program.cc
   DEPS yarnlite_wire yarnlite_api common_file_requests common_http common_metrics common_process common_security
        common_archive common_io common_concurrent common_fault common_net proto_tusk_node_state re2lib)
@@ -19,4 +18,4 @@ if(TUSK_TESTS)
                              PRIVATE TUSK_LAUNCHER="$<TARGET_FILE:tusk-container-launcher>")
   add_dependencies(yarnlite_nodemanager_test tusk-container-launcher)
 endif()
-tusk_folders(rpc link web server)
+tusk_folders(executor rpc link web server)

@@ -51,13 +51,14 @@ LauncherStatus ReadLauncherStatus(const std::string& state_dir) {
   return LauncherStatus::Parse(Env::Posix()->ReadFile(state_dir + "/status").value_or(""));
 }
 
-Status CheckLauncherProgram(const std::string& launcher) {
+Status CheckLauncherProgram(const std::string& launcher, std::vector<std::string> command) {
+  command.insert(command.begin(), {launcher, kLauncherProtocol, "0"});
   ASSIGN_OR_RETURN(const Fd null, OpenForLauncher("/dev/null", O_WRONLY));
-  ASSIGN_OR_RETURN(const auto child,
-                   ChildProcess::Spawn({.argv = {launcher, kLauncherProtocol, "0", "/bin/true"},
-                                        .stdin_from = Stdio::Pipe(),
-                                        .stderr_to = Stdio::Null(),
-                                        .pass_fds = {null.get(), null.get()}}));
+  ASSIGN_OR_RETURN(const auto child, ChildProcess::Spawn({.argv = std::move(command),
+                                                          .directory = "/",
+                                                          .stdin_from = Stdio::Pipe(),
+                                                          .stderr_to = Stdio::Null(),
+                                                          .pass_fds = {null.get(), null.get()}}));
   if (child->Wait().ok()) return Status::Ok();
   return FailedPreconditionError(
       launcher +
@@ -76,10 +77,10 @@ LauncherStatus LauncherStatus::Parse(std::string_view text) {
           .exit_code = ParseNumberWithin<int>(lines[2], 0)};
 }
 
-StatusOr<std::unique_ptr<ContainerRunner>> ContainerRunner::Create(std::string launcher,
-                                                                   Ended ended) {
+StatusOr<std::unique_ptr<ContainerRunner>> ContainerRunner::Create(
+    std::string launcher, Ended ended, const std::vector<std::string>& trial_command) {
   if (::access(launcher.c_str(), X_OK) != 0) return ErrnoError("run " + launcher, errno);
-  RETURN_IF_ERROR(CheckLauncherProgram(launcher));
+  RETURN_IF_ERROR(CheckLauncherProgram(launcher, trial_command));
   const int epoll = ::epoll_create1(EPOLL_CLOEXEC);
   const int wake = ::eventfd(0, EFD_CLOEXEC);
   if (epoll < 0 || wake < 0 || !Watch(epoll, wake)) {
@@ -125,6 +126,7 @@ StatusOr<int> ContainerRunner::Start(const RunRequest& request) {
   options.argv.insert(options.argv.end(), request.command.begin(), request.command.end());
   options.environment = request.environment;
   options.directory = request.work_dir;
+  options.new_session = request.new_session;
   options.stdin_from = Stdio::Descriptor(reader.get());
   options.stdout_to = Stdio::File(request.stdout_file);
   options.stderr_to = Stdio::File(request.stderr_file);

@@ -39,6 +39,8 @@ struct RunRequest {
   std::string cgroup_procs;  // the file by which the command enters its cgroup; empty: none
   // "NAME=value", all of it: nothing of who started the NodeManager reaches a container by itself.
   std::vector<std::string> environment;
+  // Within our session a process of any user may use our terminal, and send us SIGCONT.
+  bool new_session = false;
 };
 
 // The content of a launcher's status file.
@@ -56,8 +58,11 @@ class ContainerRunner {
   // was killed, or had given up waiting for a NodeManager.
   using Ended = std::function<void(const ContainerId& id, int exit_code)>;
 
-  // `launcher`: the path of tusk-container-launcher. Fails if that is of another version.
-  static StatusOr<std::unique_ptr<ContainerRunner>> Create(std::string launcher, Ended ended);
+  // `launcher`: the path of tusk-container-launcher. Fails if that is of another version, which
+  // it finds out by running `trial_command`.
+  static StatusOr<std::unique_ptr<ContainerRunner>> Create(
+      std::string launcher, Ended ended,
+      const std::vector<std::string>& trial_command = {"/bin/true"});
   ~ContainerRunner();
 
   // Returns the launcher's process id: the container's processes are its descendants.

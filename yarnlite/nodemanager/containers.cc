@@ -60,17 +60,12 @@ std::string ExitText(const ContainerId& id, int exit_code, const std::string& lo
   return text + "\n";
 }
 
-// Returns the local or log directories that a new container can use, the roomiest first. One may
-// have come back or been made again since the start, so jobs are admitted each time.
-std::vector<std::string> DirsForJobs(const NodeManagerOptions& options,
-                                     const std::vector<std::string>& configured) {
-  std::vector<std::string> dirs = UsableDirs(configured, options.max_disk_utilization);
-  std::erase_if(dirs, [&](const std::string& dir) {
-    const Status admitted = options.job_user.Admit(dir);
-    if (!admitted.ok()) LOG_WARN("local directory passed over error={}", admitted);
-    return !admitted.ok();
-  });
-  return dirs;
+// Returns the local or log directories that a new container of `user` can use, the roomiest first.
+StatusOr<std::vector<std::string>> DirsForJobs(const NodeManagerOptions& options,
+                                               const std::vector<std::string>& configured,
+                                               const std::string& user, const std::string& below) {
+  return options.job_user.PrepareDirs(user, UsableDirs(configured, options.max_disk_utilization),
+                                      below);
 }
 
 }  // namespace
@@ -128,8 +123,12 @@ StatusOr<int> NodeManager::Launch(Record* copy) {
   const ApplicationId& application = id.attempt.application;
   const std::string& user = copy->claims.user;
   const JobUser& job_user = options_.job_user;
+  ASSIGN_OR_RETURN(const auto local_dirs,
+                   DirsForJobs(options_, options_.local_dirs, user, UserDirectory("", user)));
+  ASSIGN_OR_RETURN(const auto log_dirs,
+                   DirsForJobs(options_, options_.log_dirs, user, "/" + application.ToString()));
   std::vector<std::string> app_dirs;  // on disks that take something; the roomiest first
-  for (const auto& local : DirsForJobs(options_, options_.local_dirs)) {
+  for (const auto& local : local_dirs) {
     const std::string dir = ApplicationDirectory(local, user, application);
     if (const Status made = MakeClosedDirs(dir); made.ok()) {
       RETURN_IF_ERROR(job_user.LetWrite(dir, {"filecache/"}));
@@ -140,8 +139,7 @@ StatusOr<int> NodeManager::Launch(Record* copy) {
   }
   ASSIGN_OR_RETURN(copy->work_dir, MakeInOneOf(app_dirs, id.ToString()));
   RETURN_IF_ERROR(job_user.CheckOurs(copy->work_dir));
-  ASSIGN_OR_RETURN(copy->log_dir, MakeInOneOf(DirsForJobs(options_, options_.log_dirs),
-                                              ContainerLogDirectory("", id).substr(1)));
+  ASSIGN_OR_RETURN(copy->log_dir, MakeInOneOf(log_dirs, ContainerLogDirectory("", id).substr(1)));
   {
     MutexLock lock(mu_);
     const auto it = containers_.find(id);
@@ -163,7 +161,7 @@ StatusOr<int> NodeManager::Launch(Record* copy) {
   input.log_dir = copy->log_dir;
   input.app_dirs = app_dirs;
   for (const std::string& local : options_.local_dirs) {
-    input.user_dirs.push_back(local + "/usercache/" + user + "/");
+    input.user_dirs.push_back(UserDirectory(local, user) + "/");
   }
   input.inherited = options_.inherited;
   for (const LocalizedFile& file : copy->files) input.links.emplace_back(file.name, file.path);
@@ -194,13 +192,16 @@ StatusOr<int> NodeManager::StartLauncher(const Record& copy, const std::string& 
     if (step.files.empty() || step.files.back() != *file.pin) step.files.push_back(*file.pin);
   }
   RETURN_IF_ERROR(StateStore::Append(copy.state_dir, step));
+  ASSIGN_OR_RETURN(auto command,
+                   options_.job_user.CommandOf(copy.claims.user, {"/bin/bash", script_file}));
   RunRequest request{.id = copy.claims.id,
-                     .command = {"/bin/bash", script_file},
+                     .command = std::move(command),
                      .work_dir = copy.work_dir,
                      .stdout_file = copy.log_dir + "/stdout",
                      .stderr_file = copy.log_dir + "/stderr",
                      .state_dir = copy.state_dir,
-                     .grace = options_.restart_grace};
+                     .grace = options_.restart_grace,
+                     .new_session = options_.job_user.is_per_user()};
   const Cgroups& cgroups = options_.cgroups;
   if (!cgroups.enabled()) return runner_->Start(request);
   const auto procs = cgroups.Create(request.id, copy.claims.resource);

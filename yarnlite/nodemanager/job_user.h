@@ -1,8 +1,12 @@
 // The user that containers run as, and how the NodeManager shares its folders with that user.
 //
-// By default it is the NodeManager's own, and there is nothing to share. With the setuid helper
-// (executor_main.cc) it is tusk-job, and the NodeManager is a member of that user's group. Nothing
-// changes its owner: all below the local and log directories inherits the group, which may read.
+// By default it is the NodeManager's own, and there is nothing to share. With the setuid helper it
+// is one of these:
+//   shared    tusk-job. The NodeManager is in its group, which all files below the local and log
+//             directories inherit.
+//   per user  a reserved id for each cluster user. An ACL, which all files below that user's folders
+//             inherit, names this id and the NodeManager's.
+// Either way nothing changes its owner, and a mode's group bits say what the other side may do.
 // Folders that jobs write to are sticky, and are opened only when the NodeManager's own entries are
 // in them. So no job can put a link where the NodeManager will write, or serve files from.
 //
@@ -11,10 +15,13 @@
 
 #include <sys/types.h>
 
+#include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "common/base/status.h"
+#include "yarnlite/nodemanager/container_executor.h"
 
 namespace tusk::yarnlite {
 
@@ -22,15 +29,26 @@ class JobUser {
  public:
   // The NodeManager's own user.
   JobUser() = default;
-  // The user that the helper at `executor` changes to. Fails in the helper's words when it refuses.
-  static StatusOr<JobUser> Behind(const std::string& executor);
+  // Both try the helper at `executor`, and fail in its words when it refuses.
+  static StatusOr<JobUser> Shared(const std::string& executor);
+  static StatusOr<JobUser> PerUser(const std::string& executor, const std::string& trial_user);
 
-  bool is_separate() const { return !executor_.empty(); }
+  bool is_separate() const { return executor_ != nullptr; }
+  bool is_per_user() const { return is_separate() && !shared_group_; }
 
-  // Lets jobs into a local or log directory, and into what is made there from now on.
+  // What the launcher has to be given to run `command` as a job of `user`.
+  StatusOr<std::vector<std::string>> CommandOf(const std::string& user,
+                                               std::vector<std::string> command) const;
+
+  // Lets jobs into a local or log directory.
   Status Admit(const std::string& root) const;
-  // Fails when a folder above `root` keeps jobs out.
-  Status CheckReaches(const std::string& root) const;
+  // Fails when `folder` or one above it keeps the jobs of `user` out.
+  Status CheckReaches(const std::string& user, const std::string& folder) const;
+  // Makes the folder `below` ("/a" or "/a/b") for the jobs of `user` in each of the local or log
+  // directories `roots`, and returns those in which that worked. Nothing may be made in it before.
+  StatusOr<std::vector<std::string>> PrepareDirs(const std::string& user,
+                                                 const std::vector<std::string>& roots,
+                                                 const std::string& below) const;
 
   // Fails unless `folder` is one that the NodeManager made, and not a job's link or folder.
   Status CheckOurs(const std::string& folder) const;
@@ -45,11 +63,13 @@ class JobUser {
   void RemoveTree(const std::string& path) const;
 
  private:
-  Status Run(std::vector<std::string> command) const;
+  Status Run(const std::string& user, std::vector<std::string> command) const;
+  Status MakeFolderOf(const std::string& user, const std::string& folder) const;
+  void RemoveAs(uid_t owner, const std::string& path) const;
   Status SetGroupAndMode(const std::string& path, mode_t mode) const;
 
-  std::string executor_;
-  gid_t group_ = 0;
+  std::shared_ptr<ContainerExecutor> executor_;
+  std::optional<gid_t> shared_group_;
 };
 
 }  // namespace tusk::yarnlite

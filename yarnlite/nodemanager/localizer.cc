@@ -107,9 +107,13 @@ int64_t BytesBelow(const std::string& path) {
 
 }  // namespace
 
+std::string UserDirectory(const std::string& local_dir, const std::string& user) {
+  return local_dir + "/usercache/" + user;
+}
+
 std::string ApplicationDirectory(const std::string& local_dir, const std::string& user,
                                  const ApplicationId& application) {
-  return local_dir + "/usercache/" + user + "/appcache/" + application.ToString();
+  return UserDirectory(local_dir, user) + "/appcache/" + application.ToString();
 }
 
 struct Localizer::Entry : CachedFile {
@@ -232,7 +236,9 @@ StatusOr<std::shared_ptr<Localizer::Entry>> Localizer::Obtain(const ApplicationI
   using Visibility = LocalResource::Visibility;
   const bool of_application = resource.visibility == Visibility::kApplication;
   std::string below;  // the local directory
-  if (resource.visibility == Visibility::kPrivate) below = "/usercache/" + user;
+  if (resource.visibility == Visibility::kPrivate || job_user_.is_per_user()) {
+    below = UserDirectory("", user);
+  }
   if (of_application) below = ApplicationDirectory("", user, application);
   const std::string key = below + "|" + std::to_string(static_cast<int>(resource.type)) + "|" +
                           std::to_string(resource.size_bytes) + "|" +
@@ -299,8 +305,10 @@ Status Localizer::FetchInto(Entry* entry, const std::string& user, const LocalRe
         "Resource " + resource.uri + " changed on src filesystem (expected size " +
         std::to_string(resource.size_bytes) + ", was " + std::to_string(info->size_bytes) + ")");
   }
-  ASSIGN_OR_RETURN(entry->directory,
-                   MakeInOneOf(UsableDirs(local_dirs_, max_utilization_), entry->below.substr(1)));
+  ASSIGN_OR_RETURN(const auto dirs,
+                   job_user_.PrepareDirs(user, UsableDirs(local_dirs_, max_utilization_),
+                                         UserDirectory("", user)));
+  ASSIGN_OR_RETURN(entry->directory, MakeInOneOf(dirs, entry->below.substr(1)));
   entry->path = entry->directory + "/" + entry->name;
   // No job gets in while the files still have the modes that an archive gave them.
   if (job_user_.is_separate() && ::chmod(entry->directory.c_str(), 0700) != 0) {

@@ -5,6 +5,9 @@
 // just fetching waits for that fetch. Files nobody uses go, oldest first, when the cache is over
 // its target size; an application's own go with it.
 //
+// Where each user has a Unix id, PUBLIC counts as PRIVATE: only the submitter says that a file is
+// public, and one that is found in the cache is not checked against the DFS.
+//
 // Owns:    the cache directories below the local directories. Borrows the source.
 // Life:    Recover for each container that has outlived a restart, RemoveLeftovers, then the rest.
 // Threads: thread-safe; Localize blocks and is called on worker threads.
@@ -115,6 +118,8 @@ class Localizer {
   Stats stats_ GUARDED_BY(mu_);
 };
 
+// "<local>/usercache/<user>".
+std::string UserDirectory(const std::string& local_dir, const std::string& user);
 // "<local>/usercache/<user>/appcache/<application>".
 std::string ApplicationDirectory(const std::string& local_dir, const std::string& user,
                                  const ApplicationId& application);

@@ -18,7 +18,7 @@ namespace fs = std::filesystem;
 
 int64_t ModifiedMillis(const std::string& path) {
   struct stat info{};
-  if (::stat(path.c_str(), &info) != 0) return 0;
+  if (::lstat(path.c_str(), &info) != 0) return 0;
   return int64_t{info.st_mtim.tv_sec} * 1000 + info.st_mtim.tv_nsec / 1'000'000;
 }
 
@@ -44,10 +44,10 @@ std::vector<LogFile> ListLogs(const std::vector<std::string>& log_dirs,
       const auto id = ContainerId::Parse(directory.path().filename().string());
       if (!id.ok()) return;
       ForEachIn(directory.path().string(), [&](const fs::directory_entry& entry) {
-        std::error_code error;
-        if (!entry.is_regular_file(error)) return;
-        files.push_back({*id, entry.path().filename().string(),
-                         static_cast<int64_t>(entry.file_size(error)),
+        struct stat info{};
+        // A job's link would tell it the size of a file that it cannot reach.
+        if (::lstat(entry.path().c_str(), &info) != 0 || !S_ISREG(info.st_mode)) return;
+        files.push_back({*id, entry.path().filename().string(), info.st_size,
                          ModifiedMillis(entry.path().string())});
       });
     });

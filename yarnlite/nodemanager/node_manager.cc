@@ -44,6 +44,14 @@ constexpr const char* kNoSparkShuffle =
     "Set spark.shuffle.service.enabled=false; dynamic allocation works with "
     "spark.dynamicAllocation.shuffleTracking.enabled=true";
 
+// It follows the ResourceManager's "failed due to".
+std::string NotIsolatedText(const NodeManagerOptions& options) {
+  return fmt::format(
+      "worker {} running only {}'s jobs, as it cannot keep users apart: run `sudo tusk isolate` "
+      "there and restart its NodeManager, or set tusk.security.trust-all-users to true",
+      options.id.host, options.only_user);
+}
+
 // What a container asks of the node's auxiliary services.
 struct ServiceRequests {
   std::optional<std::string> files_secret;
@@ -171,6 +179,10 @@ Status NodeManager::Start(const ApplicationAttemptId& caller, const Token& conta
     containers_.emplace(claims.id, NewRecord(claims)).first->second.context = context;
     users_[application] = claims.user;
     ++started_;
+  }
+  if (!options_.only_user.empty() && claims.user != options_.only_user) {
+    Finish(claims.id, exit_status::kNoNodeCanRunIt, NotIsolatedText(options_));
+    return Status::Ok();
   }
   if (services.spark_shuffle) {
     // If only the call were refused, Spark would try again for ever and tell its user nothing.

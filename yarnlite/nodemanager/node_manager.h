@@ -57,6 +57,7 @@ struct NodeManagerOptions {
   std::vector<std::pair<std::string, std::string>> inherited;
   LogLimits log_limits;
   JobUser job_user;
+  std::string only_user;  // Containers of others are refused. Empty: none are.
   Cgroups cgroups;
   std::string cgroup_error;  // why the configured subtree is not used
   // How long containers run on without a NodeManager. With 0 nothing is recovered.

@@ -92,6 +92,7 @@ class NodeManagerTest : public testing::Test {
     options.inherited = {{"PATH", std::getenv("PATH")}};
     options.restart_grace = seconds(60);
     options.boot_id = boot_id_;
+    options.only_user = only_user_;
     return options;
   }
   void Accept(int64_t resource_manager) {
@@ -147,6 +148,7 @@ class NodeManagerTest : public testing::Test {
   TempDir dir_;
   const std::string local_ = dir_.File(std::string(200, 'l'));  // too long for a socket's path
   FakeClock clock_;
+  std::string only_user_;
   std::string boot_id_ = "first";
   std::optional<ManualExecutor> executor_;
   NoSource source_;
@@ -239,6 +241,25 @@ TEST_F(NodeManagerTest, AContainerThatNeedsSparksShuffleServiceEndsWithAdvice) {
   EXPECT_THAT(reporter_.started, IsEmpty());
   EXPECT_EQ(reporter_.completed[0].exit_status, exit_status::kNoNodeCanRunIt);
   EXPECT_THAT(reporter_.completed[0].diagnostics, HasSubstr("spark.shuffle.service.enabled=false"));
+}
+
+TEST_F(NodeManagerTest, ANodeForOneUserEndsAndRefusesTheContainersOfOthers) {
+  const int earlier = StartSleeper(2);
+  only_user_ = "teacher";
+  ASSERT_OK(Restart());
+  EXPECT_NE(::kill(earlier, 0), 0);
+  Accept(kResourceManager);
+
+  ASSERT_OK(Start(Claims(3), "true"));
+  ASSERT_TRUE(Completed(1));
+  EXPECT_EQ(reporter_.completed[0].exit_status, exit_status::kNoNodeCanRunIt);
+  EXPECT_THAT(reporter_.completed[0].diagnostics, HasSubstr("sudo tusk isolate"));
+
+  ContainerClaims own = Claims(4);
+  own.user = "teacher";
+  ASSERT_OK(Start(own, "true"));
+  ASSERT_TRUE(Completed(2));
+  EXPECT_EQ(reporter_.completed[1].exit_status, 0);
 }
 
 TEST_F(NodeManagerTest, StopsWithSigtermAndThenSigkill) {

@@ -24,8 +24,12 @@ void EndStoredContainers(const StateStore& store, const Cgroups& cgroups) {
 }
 
 std::string NodeManager::Identity() const {
-  return fmt::format("boot {} node {} files {}", options_.boot_id, options_.id.ToString(),
-                     options_.file_service_port);
+  std::string identity = fmt::format("boot {} node {} files {}", options_.boot_id,
+                                     options_.id.ToString(), options_.file_service_port);
+  // Containers that were started with more rights than they would get now must not run on.
+  if (options_.job_user.is_per_user()) identity += " ids per user";
+  if (!options_.only_user.empty()) identity += " only " + options_.only_user;
+  return identity;
 }
 
 void NodeManager::SaveNode(const NodeAccepted& accepted) {

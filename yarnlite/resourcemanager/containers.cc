@@ -18,6 +18,7 @@ int64_t TermOf(const ContainerId& id) {
 
 std::string MasterDiagnostics(const ApplicationAttemptId& attempt, const ContainerStatus& status,
                               const std::string& logs) {
+  if (status.exit_status == exit_status::kNoNodeCanRunIt) return status.diagnostics;
   std::string text = "AM Container for " + attempt.ToString() +
                      " exited with  exitCode: " + std::to_string(status.exit_status) +
                      "\nFailing this attempt.Diagnostics: " + status.diagnostics;

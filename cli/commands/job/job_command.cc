@@ -73,6 +73,8 @@ void AddJobCommands(CommandTable* table) {
               /*generic_options=*/false, /*reads_configuration=*/false});
   table->Add({"uninstall", "undoes install pyspark", &RunPythonCommand, /*generic_options=*/false,
               /*reads_configuration=*/false});
+  table->Add({"isolate", "gives each user's jobs a Unix id; needs sudo", &RunPythonCommand,
+              /*generic_options=*/false, /*reads_configuration=*/false});
   table->Add({"job", "the same as mapred job", &RunMapredJob});
   table->Add({"mapred job", "lists, shows and ends jobs", &RunMapredJob});
   table->Add({"mapred streaming", "runs any programs as mapper and reducer", &RunMapredStreaming,

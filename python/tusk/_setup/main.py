@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import argparse
+import os
 import subprocess
 import sys
 from typing import NoReturn
 
-from tusk._setup import hadoop_home, labs, pyspark_link
+from tusk._setup import hadoop_home, isolation, labs, pyspark_link
 
 
 class _Parser(argparse.ArgumentParser):
@@ -17,7 +18,7 @@ class _Parser(argparse.ArgumentParser):
 
 def main(words: list[str]) -> None:
     parser = _Parser(prog=f"tusk {words[0]}", allow_abbrev=False)
-    command = {"install": _install, "uninstall": _uninstall, "lab": _lab}[words[0]]
+    command = {"install": _install, "uninstall": _uninstall, "isolate": _isolate, "lab": _lab}[words[0]]
     try:
         command(parser, words[1:])
     except (OSError, ValueError) as error:
@@ -50,6 +51,28 @@ def _uninstall(parser: _Parser, words: list[str]) -> None:
     parser.add_argument("what", choices=["pyspark"])
     parser.parse_args(words)
     pyspark_link.uninstall()
+
+
+def _isolate(parser: _Parser, words: list[str]) -> None:
+    parser.description = (
+        "Installs the setuid helper with which a secure cluster runs each user's jobs under a Unix id of their own. "
+        "Run it with sudo on each worker, and again after an upgrade."
+    )
+    parser.add_argument("--account", metavar="NAME", help="the account of the daemons; by default who ran sudo")
+    parser.add_argument(
+        "--share", metavar="DIR", action="append", default=[], help="a folder in that account's home that jobs need"
+    )
+    parser.add_argument("--first-id", metavar="N", type=int, help=f"reserve {isolation.ID_COUNT} ids from N on")
+    parser.add_argument("--undo", action="store_true", help="remove the helper")
+    given = parser.parse_args(words)
+    if given.undo:
+        isolation.uninstall()
+        print("The helper is removed. Restart the NodeManagers of this machine.")
+        return
+    account = given.account or os.environ.get("SUDO_USER", "root")
+    for note in isolation.install(account, given.share, given.first_id):
+        print(note)
+    print(f"Secure NodeManagers that {account} starts here from now on keep users' jobs apart.")
 
 
 def _lab(parser: _Parser, words: list[str]) -> None:

@@ -174,9 +174,10 @@ def _is_job_account() -> bool:
     import pwd
 
     try:
-        return pwd.getpwnam(JOB_ACCOUNT).pw_uid == os.geteuid()
+        entry = pwd.getpwuid(os.geteuid())
     except KeyError:
         return False
+    return JOB_ACCOUNT in (entry.pw_name, entry.pw_gecos)  # Ids of single users have it as their comment.
 
 
 def _name(requirement: str) -> str:

@@ -1,6 +1,6 @@
 tusk_library(
   yarnlite_nodemanager_server
-  SRCS dfs_resource_source.cc node_manager_server.cc
+  SRCS dfs_resource_source.cc job_isolation.cc node_manager_server.cc
   DEPS yarnlite_nodemanager yarnlite_nodemanager_link yarnlite_nodemanager_rpc
        yarnlite_nodemanager_web client common_config common_grpc common_http common_net
        common_process common_rpc)

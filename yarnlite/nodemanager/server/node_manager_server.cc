@@ -1,6 +1,5 @@
 #include "yarnlite/nodemanager/server/node_manager_server.h"
 
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -27,6 +26,7 @@
 #include "yarnlite/nodemanager/logs.h"
 #include "yarnlite/nodemanager/rpc/container_management_service.h"
 #include "yarnlite/nodemanager/server/dfs_resource_source.h"
+#include "yarnlite/nodemanager/server/job_isolation.h"
 #include "yarnlite/nodemanager/web/node_pages.h"
 
 namespace tusk::yarnlite {
@@ -165,24 +165,6 @@ std::string OwnDirectory() {
   return fs::read_symlink("/proc/self/exe", error).parent_path().string();
 }
 
-// A helper that is named and does not work stops the start: jobs never fall back to our rights.
-Status UseExecutor(const std::string& executor, NodeManagerServerOptions* out) {
-  NodeManagerOptions& core = out->core;
-  if (!executor.starts_with('/'))
-    return InvalidArgumentError(executor + " is not an absolute path");
-  ASSIGN_OR_RETURN(core.job_user, JobUser::Behind(executor));
-  out->launcher = executor;
-  ::umask(027);  // Jobs get into our folders by their group, whatever mask we were started with.
-  for (const auto* dirs : {&core.local_dirs, &core.log_dirs}) {
-    for (const std::string& dir : *dirs) {
-      if (::access(dir.c_str(), W_OK) != 0) continue;  // A broken disk has been logged already.
-      RETURN_IF_ERROR(core.job_user.Admit(dir));
-      RETURN_IF_ERROR(core.job_user.CheckReaches(dir));
-    }
-  }
-  return Status::Ok();
-}
-
 StatusOr<Cgroups> ConfiguredCgroups(const Configuration& conf) {
   Cgroups::Options options;
   ASSIGN_OR_RETURN(options.root, conf.Get(keys::kNodeCgroup));
@@ -253,10 +235,7 @@ StatusOr<NodeManagerServerOptions> NodeManagerServerOptions::FromConfiguration(
   ASSIGN_OR_RETURN(core.inherited, Inherited(conf));
   ASSIGN_OR_RETURN(core.cgroups, ConfiguredCgroups(conf));
   RETURN_IF_ERROR(ReadRecovery(conf, &options));
-  ASSIGN_OR_RETURN(const std::string executor, conf.Get(keys::kContainerExecutor));
-  if (!executor.empty()) {
-    RETURN_IF_ERROR(UseExecutor(executor, &options).WithContext(keys::kContainerExecutor.name));
-  }
+  RETURN_IF_ERROR(SetUpJobIsolation(&options));
   return options;
 }
 
@@ -345,10 +324,9 @@ StatusOr<std::unique_ptr<NodeManagerServer>> NodeManagerServer::Start(
       new NodeManagerServer(std::make_unique<Parts>(options, secret, std::move(store))));
   Parts& parts = *server->parts_;
   NodeManager* core = &parts.core;
-  ASSIGN_OR_RETURN(parts.runner, ContainerRunner::Create(options.launcher,
-                                                         [core](const ContainerId& id, int code) {
-                                                           core->Ended(id, code);
-                                                         }));
+  const auto ended = [core](const ContainerId& id, int code) { core->Ended(id, code); };
+  ASSIGN_OR_RETURN(parts.runner,
+                   ContainerRunner::Create(options.launcher, ended, options.trial_command));
   core->Attach(parts.runner.get(), &parts.link);
   // Before any port opens: callers try a closed port again, but give up when they are refused.
   RETURN_IF_ERROR(core->Recover());

@@ -23,7 +23,8 @@ struct NodeManagerServerOptions {
   HostPort file_service_address;
   std::vector<std::string> resource_managers;  // "host:port" of their ports for NodeManagers
   std::string cluster_secret_file;
-  std::string launcher;  // the path of tusk-container-launcher
+  std::string launcher;                                    // the path of tusk-container-launcher
+  std::vector<std::string> trial_command = {"/bin/true"};  // shows that the launcher works
   int64_t cache_target_bytes = int64_t{10} << 30;
   Duration log_retain = std::chrono::hours(72);
   Configuration conf;  // for the DFS client

@@ -1,0 +1,124 @@
+#!/usr/bin/env bash
+# `tusk isolate`: each user's jobs get a Unix id, on a secure cluster inside a home folder of mode 700.
+# The accounts and the helper exist only in this test's mount namespace.
+# TIMEOUT: 120 s
+if [ "${1:-}" != inside ]; then
+  if [ "$(id -u)" != 0 ] || ! unshare -m setpriv --reuid 64001 --regid 64001 --clear-groups test -x "$TUSK_BIN/tusk"; then
+    echo "SKIPPED: this needs root, a mount namespace, and a build that other accounts can read"
+    exit 77
+  fi
+  grep -q 1 /proc/sys/fs/protected_hardlinks || { echo "SKIPPED: this needs fs.protected_hardlinks=1"; exit 77; }
+  exec unshare -m bash "$0" inside
+fi
+. "$(dirname "$0")/../lib/cluster.sh"
+
+home=$scratch/teacher
+cluster=$home/.local/share/tusk/cluster
+worker=$cluster/workers/127.0.10.1
+board=$scratch/board  # Like /tmp, everybody may write here.
+helper=/usr/local/libexec/tusk/bin/tusk-container-executor
+port=$(free_base_port)
+cluster_dirs+=("$cluster")
+chmod 755 "$scratch"
+cd "$scratch"
+mkdir -m 1777 "$board"
+install -d -o 64001 -g 64001 -m 700 "$home"
+install -o 64001 -m 644 /etc/passwd "$home/exam"
+printf '%s:/bin/sh\n' root:x:0:0::/ "teacher:x:64001:64001::$home" alice:x:64002:64002::/ bob:x:64003:64003::/ >passwd
+mount --bind passwd /etc/passwd
+for folder in /usr/local /var/lib; do mount -t tmpfs -o mode=755 tmpfs $folder; done
+export PYSPARK_PYTHON=/usr/bin/python3 HADOOP_CONF_DIR=$scratch/conf
+
+as() { setpriv --reuid "$1" --regid "$(id -g "$1")" --clear-groups "${@:2}"; }  # ACCOUNT COMMAND...
+start() {
+  as teacher tusk cluster start --secure --dir "$cluster" --base-port "$port" --workers 1 \
+    -D yarn.nodemanager.resource.cpu-vcores=8 -D yarn.scheduler.capacity.maximum-am-resource-percent=1 "$@" >start.log
+  install -D -m 644 -t conf "$cluster"/conf/*-site.xml
+}
+restart_nodemanager() { kill_hard "$(pid_of nodemanager-1)"; start; }
+submit() { as "$1" "$TUSK_BIN/../tests/submit_command" conf 128 "$2"; }  # USER COMMAND
+# Runs the script on standard input in a container, and prints its output.
+job() {  # USER NAME
+  cat >"$2.sh"
+  submit "$1" "bash $scratch/$2.sh >$board/$2 2>&1" >"$2.diagnostics"
+  cat "$board/$2" || cat "$2.diagnostics"
+}
+
+echo "--- without the helper only the owner's jobs run"
+start
+expect_equal "$(job teacher owner <<<'id -u')" 64001
+refusal=$(submit alice true)
+expect_contains "$refusal" "running only teacher's jobs, as it cannot keep users apart: run \`sudo tusk isolate\`"
+expect_equal "$(wc -l <<<"$refusal")" 1
+
+echo "--- the helper serves one account and one range"
+expect_failure as teacher tusk isolate
+expect_contains "$failure" "this needs root"
+expect_failure tusk isolate --account teacher --first-id 60000
+expect_contains "$failure" "teacher has one of the ids 60000 to 69999"
+expect_contains "$(SUDO_USER=teacher tusk isolate --first-id 40000)" "jobs see only $home/.local/share/tusk"
+expect_equal "$(as teacher $helper --id-of alice)" 40000
+expect_failure $helper --id-of alice
+expect_contains "$failure" "may only be called by the user teacher"
+for id in 0 39999 50000 64002 $((2 ** 32 + 40000)); do
+  expect_failure as teacher $helper $id /bin/true
+  expect_contains "$failure" "switches only to the ids 40000 to 49999"
+done
+for path in $helper.conf ${helper%/*}; do
+  chown teacher "$path"
+  expect_failure as teacher $helper --id-of alice
+  expect_contains "$failure" "only root may be able to change"
+  chown root "$path"
+done
+expect_equal "$(for user in {1..8} {1..8}; do as teacher $helper --id-of "user $user" & done | sort -u | wc -l)" 8
+
+echo "--- jobs of two users shuffle, each with a cache of their own"
+restart_nodemanager
+as teacher hdfs dfs -put - /tmp/words <<<"a b a"
+for user in teacher alice; do
+  as $user tusk job run --mode disk wordcount /tmp/words /tmp/$user >job.log 2>&1 || fail "$(cat job.log)"
+  expect_equal "$(as $user hdfs dfs -cat "/tmp/$user/part-*" | sort | xargs)" "a 2 b 1"
+  expect_contains "$(find "$worker/local/usercache/$user/filecache")" libtusk.so
+done
+
+echo "--- a job reaches its user's files and processes, and no others"
+job alice waiting >waiting.out <<END &
+umask 0
+echo mine | tee own \$LOCAL_DIRS/output \$LOG_DIRS/notes >/dev/null
+ln -s $(conf_value tusk.cluster.secret.file) \$LOG_DIRS/linked
+mkdir -p \$LOCAL_DIRS/closed/below && chmod 0 \$LOCAL_DIRS/closed
+echo \$\$ \$PWD \$LOG_DIRS >$board/where
+while [ -e $board/where ]; do sleep 0.1; done
+echo \$(id -u) \$(id -G) \$(whoami)
+END
+waiting=$!
+eventually 60 test -s "$board/where"
+read -r pid work logs <"$board/where"
+of_alice=("$work"/{own,launch_container.sh,../output} "$logs/notes" "$worker/local/usercache/alice/filecache"
+  "$board/waiting" "/proc/$pid/environ")
+of_daemons=("$(conf_value tusk.cluster.secret.file)" "$worker"/{data,local/nmPrivate} "$cluster"/logs/*.log "$home/exam")
+ls -d "${of_daemons[@]}" >/dev/null
+cat >reach <<END
+for path in ${of_alice[*]} ${of_daemons[*]}; do [ ! -r \$path ] || echo \$path; done
+for pid in $pid $(pid_of nodemanager-1); do ! kill -CONT \$pid 2>/dev/null || echo \$pid; done
+echo end
+END
+expect_equal "$(job bob other <reach | xargs)" end
+application=$(basename "${logs%/*}")
+served=$(as alice yarn logs -applicationId "$application")
+expect_contains "$served" mine
+[[ $served != *LogType:linked* ]] || fail "the NodeManager has followed a job's link"
+
+echo "--- a restart keeps containers and ids, and their files are removed at the end"
+restart_nodemanager
+expect_equal "$(job alice same <reach | xargs)" "${of_alice[*]} $pid end"
+rm "$board/where"
+wait $waiting
+expect_equal "$(cat waiting.out)" "40000 40000 alice"
+eventually 30 test ! -e "${work%/*}"
+
+echo "--- without the helper again, trusted users run as the daemons"
+as teacher tusk cluster stop --dir "$cluster" >/dev/null
+tusk isolate --undo >/dev/null
+start -D tusk.security.trust-all-users=true
+expect_equal "$(job alice trusted <<<'id -u')" 64001
