@@ -17,6 +17,7 @@
 #include "common/io/directory_mode.h"
 #include "common/kv/leveldb_store.h"
 #include "common/rpc/server.h"
+#include "common/rpc/server_security.h"
 #include "datanode/link/command_runner.h"
 #include "datanode/link/event_log.h"
 #include "datanode/link/inter_datanode.h"
@@ -87,6 +88,7 @@ class DatanodeServer::Impl {
   std::atomic<int64_t> balancer_bandwidth_{options_.balancer_bandwidth};
   bool stopped_ = false;
 
+  std::shared_ptr<ServerSecurity> security_;  // null without secure mode
   MetricsRegistry metrics_;
   // What may wait for a disk or a peer has threads that nothing else needs: one that stands still
   // must not keep the NameNode or healthy ones waiting.
@@ -183,6 +185,7 @@ class DatanodeServer::Impl {
 };
 
 Status DatanodeServer::Impl::Start() {
+  ASSIGN_OR_RETURN(security_, ServerSecurity::Open(options_.configuration));
   RETURN_IF_ERROR(OpenStore());
   RETURN_IF_ERROR(OpenDataPort());
   RETURN_IF_ERROR(OpenRecoveryPort());
