@@ -21,6 +21,7 @@
 #include "common/http/http_server.h"
 #include "common/net/own_host.h"
 #include "common/rpc/server.h"
+#include "common/rpc/server_security.h"
 #include "yarnlite/api/machine.h"
 #include "yarnlite/nodemanager/link/resource_manager_link.h"
 #include "yarnlite/nodemanager/logs.h"
@@ -242,8 +243,9 @@ StatusOr<NodeManagerServerOptions> NodeManagerServerOptions::FromConfiguration(
 // In the order of construction; what refers to others stands behind them.
 struct NodeManagerServer::Parts {
   Parts(const NodeManagerServerOptions& options, const ClusterSecret& secret,
-        std::unique_ptr<StateStore> opened)
-      : store(std::move(opened)),
+        std::unique_ptr<StateStore> opened, std::shared_ptr<ServerSecurity> opened_security)
+      : security(std::move(opened_security)),
+        store(std::move(opened)),
         workers("nm-worker", kWorkers),
         preparers("nm-prepare", kPreparers),
         streams("nm-stream", 1),
@@ -260,6 +262,7 @@ struct NodeManagerServer::Parts {
               .caller = "nodemanager " + options.core.id.ToString()},
              secret, Clock::Real(), &streams, &timer, &core) {}
 
+  const std::shared_ptr<ServerSecurity> security;  // null without secure mode
   std::unique_ptr<StateStore> store;
   ThreadPool workers;
   ThreadPool preparers;
@@ -307,6 +310,7 @@ StatusOr<std::unique_ptr<NodeManagerServer>> NodeManagerServer::Start(
         "tusk.cluster.secret.file is not set: the ResourceManager knows us by it");
   }
   ASSIGN_OR_RETURN(const ClusterSecret secret, ClusterSecret::Load(options.cluster_secret_file));
+  ASSIGN_OR_RETURN(auto security, ServerSecurity::Open(options.conf));
   RETURN_IF_ERROR(ChoosePort(&options.address));
   RETURN_IF_ERROR(ChoosePort(&options.web_address));
   RETURN_IF_ERROR(ChoosePort(&options.file_service_address));
@@ -320,8 +324,8 @@ StatusOr<std::unique_ptr<NodeManagerServer>> NodeManagerServer::Start(
 
   ASSIGN_OR_RETURN(auto store, StateStore::Open(options.core.local_dirs));
   PrepareCgroups(&options.core);
-  std::unique_ptr<NodeManagerServer> server(
-      new NodeManagerServer(std::make_unique<Parts>(options, secret, std::move(store))));
+  std::unique_ptr<NodeManagerServer> server(new NodeManagerServer(
+      std::make_unique<Parts>(options, secret, std::move(store), std::move(security))));
   Parts& parts = *server->parts_;
   NodeManager* core = &parts.core;
   const auto ended = [core](const ContainerId& id, int code) { core->Ended(id, code); };

@@ -16,6 +16,7 @@
 #include "common/net/own_host.h"
 #include "common/net/rack_lookup.h"
 #include "common/rpc/server.h"
+#include "common/rpc/server_security.h"
 #include "common/security/group_mapping.h"
 #include "yarnlite/resourcemanager/link/node_link_service.h"
 #include "yarnlite/resourcemanager/rest/rest_reports.h"
@@ -130,6 +131,7 @@ StatusOr<ResourceManagerServerOptions> ResourceManagerServerOptions::FromConfigu
     const Configuration& conf) {
   RETURN_IF_ERROR(CheckDaemonSecurity(conf));
   ResourceManagerServerOptions options;
+  options.conf = conf;
   RETURN_IF_ERROR(ReadAddresses(conf, &options));
   ASSIGN_OR_RETURN(options.log, LogStorageOptions::FromConfiguration(conf));
   ASSIGN_OR_RETURN(options.rest,
@@ -180,8 +182,9 @@ StatusOr<ResourceManagerServerOptions> ResourceManagerServerOptions::FromConfigu
 
 // In the order of construction; what refers to others stands behind them.
 struct ResourceManagerServer::Parts {
-  explicit Parts(const ResourceManagerServerOptions& options)
-      : pool("rm-worker", 2),
+  Parts(const ResourceManagerServerOptions& options, std::shared_ptr<ServerSecurity> opened)
+      : security(std::move(opened)),
+        pool("rm-worker", 2),
         look_ups("rm-groups", 2),
         rack_look_ups("rm-racks", 4),
         groups(options.groups, &look_ups, Clock::Real()),
@@ -214,6 +217,7 @@ struct ResourceManagerServer::Parts {
     link.Attach(&core);
   }
 
+  const std::shared_ptr<ServerSecurity> security;  // null without secure mode
   RealTimer timer;
   ThreadPool log_thread{"rm-log", 1};
   ThreadPool pool;
@@ -255,8 +259,9 @@ StatusOr<std::unique_ptr<ResourceManagerServer>> ResourceManagerServer::Start(
   options.core.token_secret = secret.Digest("token keys", "resourcemanager", "", "");
   if (options.core.web_address.empty()) options.core.web_address = options.web_address.ToString();
 
+  ASSIGN_OR_RETURN(auto security, ServerSecurity::Open(options.conf));
   std::unique_ptr<ResourceManagerServer> server(
-      new ResourceManagerServer(std::make_unique<Parts>(options)));
+      new ResourceManagerServer(std::make_unique<Parts>(options, std::move(security))));
   Parts& parts = *server->parts_;
   ResourceManager* core = &parts.core;
   ASSIGN_OR_RETURN(parts.clients,

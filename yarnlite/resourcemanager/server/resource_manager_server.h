@@ -43,6 +43,7 @@ struct ResourceManagerServerOptions {
   GroupMappingOptions groups;
   ProxyUsers proxy_users;  // hadoop.proxyuser.*
   SchedulerOptions scheduler;
+  Configuration conf;  // for secure mode
   ResourceManagerOptions core;
 
   static StatusOr<ResourceManagerServerOptions> FromConfiguration(const Configuration& conf);
