@@ -3,6 +3,7 @@
 #include <netdb.h>
 
 #include "client/client_options.h"
+#include "common/rpc/login.h"
 
 namespace tusk::cli {
 namespace {
@@ -12,20 +13,24 @@ Status CheckIsHdfs(FileSystem& fs) {
   return InvalidArgumentError("FileSystem " + fs.uri() + " is not an HDFS file system");
 }
 
-StatusOr<AdminConnection> ConnectAdminByUri(const Configuration& conf, const std::string& uri) {
+AdminConnection ConnectAs(const RpcIdentity& identity, const client::ClientOptions& options) {
   struct Parts {
     Parts(const RpcClientOptions& options, const RpcServiceOptions& service)
         : client(options), stub(&client, service) {}
     RpcClient client;
     HdfsAdminStub stub;
   };
-  ASSIGN_OR_RETURN(const auto options, client::ReadClientOptions(conf, uri, ""));
   RpcServiceOptions service;
   service.addresses = options.namenodes;
-  service.identity = options.identity();
+  service.identity = identity;
   service.retry = options.retry;
   const auto parts = std::make_shared<Parts>(options.rpc, service);
-  return AdminConnection(parts, &parts->stub);
+  return {parts, &parts->stub};
+}
+
+StatusOr<AdminConnection> ConnectAdminByUri(const Configuration& conf, const std::string& uri) {
+  ASSIGN_OR_RETURN(const auto options, client::ReadClientOptions(conf, uri, ""));
+  return ConnectAs(options.identity(), options);
 }
 
 }  // namespace
@@ -36,7 +41,15 @@ StatusOr<AdminConnection> ConnectAdmin(const Configuration& conf, FileSystem& fs
 }
 
 StatusOr<AdminConnection> ConnectAdmin(const Configuration& conf, const HostPort& daemon) {
-  return ConnectAdminByUri(conf, "hdfs://" + daemon.ToString());
+  ASSIGN_OR_RETURN(const auto options,
+                   client::ReadClientOptions(conf, "hdfs://" + daemon.ToString(), ""));
+  ASSIGN_OR_RETURN(const RpcIdentity identity, LogIn(conf));
+  return ConnectAs(identity, options);
+}
+
+StatusOr<AdminConnection> ConnectNameNodeAdmin(const Configuration& conf,
+                                               const HostPort& namenode) {
+  return ConnectAdminByUri(conf, "hdfs://" + namenode.ToString());
 }
 
 StatusOr<std::shared_ptr<FileSystem>> ConnectHdfs(const Configuration& conf,

@@ -18,7 +18,10 @@ using AdminConnection = std::shared_ptr<HdfsAdminStub>;
 
 // To whichever NameNode of `fs` is active. kInvalidArgument when `fs` is no HDFS.
 StatusOr<AdminConnection> ConnectAdmin(const Configuration& conf, FileSystem& fs);
+// To a daemon of the configured cluster, which gets the user's login.
 StatusOr<AdminConnection> ConnectAdmin(const Configuration& conf, const HostPort& daemon);
+// To one NameNode, which may belong to another cluster.
+StatusOr<AdminConnection> ConnectNameNodeAdmin(const Configuration& conf, const HostPort& namenode);
 
 // The HDFS that a path or URI lies in; the default one for a path without a scheme.
 StatusOr<std::shared_ptr<FileSystem>> ConnectHdfs(const Configuration& conf,

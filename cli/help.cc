@@ -18,6 +18,7 @@ constexpr std::pair<std::string_view, std::string_view> kHelpSections[] = {
     {"Watch, break and compare",
      "yarn application,yarn logs,yarn top,mapred job,fsck,chaos,bench modes,bench skew"},
     {"Set up", "install,uninstall,isolate,kernel,classpath,envvars,prefix"},
+    {"Share a cluster", "setup,users,login,logout,env,token"},
     {"Administer",
      "dfsadmin,haadmin,balancer,diskbalancer,maintenance,yarn rmadmin,yarn node,yarn queue"}};
 

@@ -28,6 +28,7 @@
 #include "cli/commands/haadmin/haadmin_command.h"
 #include "cli/commands/hdfs/hdfs_commands.h"
 #include "cli/commands/job/job_command.h"
+#include "cli/commands/token/token_command.h"
 #include "cli/commands/workers/worker_commands.h"
 #include "cli/commands/yarn/yarn_command.h"
 #include "cli/help.h"
@@ -54,6 +55,7 @@ void AddAllCommands(CommandTable* table) {
   AddChaosCommands(table);
   AddYarnCommands(table);
   AddDoctorCommands(table);
+  AddTokenCommands(table);
 }
 
 constexpr const char* kHadoopVersion = "3.4.2";  // whose protocols and commands these are

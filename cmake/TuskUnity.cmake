@@ -94,7 +94,7 @@ tusk_units(COLD mapreduce_driver mapreduce_java_history)
 
 tusk_unit(unit_file_commands COLD cli_command cli_web cli_admin cli_dfs cli_dfsadmin cli_fsck cli_haadmin cli_hdfs
           common_rpc_hdfs_admin)
-tusk_unit(unit_cluster_commands COLD cli_cluster cli_doctor cli_chaos cli_workers)
+tusk_unit(unit_cluster_commands COLD cli_cluster cli_doctor cli_chaos cli_token cli_workers)
 tusk_unit(unit_job_commands COLD cli_job cli_yarn cli_bench cli_bench_report)
 
 # Test programs are merged in the same way. Those of one unit must have the same label and time limit.

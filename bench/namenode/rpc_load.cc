@@ -19,6 +19,7 @@
 #include "common/base/clock.h"
 #include "common/concurrent/mutex.h"
 #include "common/rpc/client.h"
+#include "common/rpc/login.h"
 #include "common/security/user.h"
 #include "proto/hadoop/acl.pb.h"
 #include "proto/hadoop/client_namenode_blocks.pb.h"
@@ -37,7 +38,7 @@ struct Options {
   int clients = 32;
   int64_t calls = 100000;
   std::string directory = "/bench";
-  std::string user;  // who started us, as the NameNode's superuser
+  tusk::RpcIdentity identity;  // who started us, as the NameNode's superuser
 };
 
 // Of all threads of the process, in nanoseconds.
@@ -94,15 +95,14 @@ class LoadClient {
         .call_id = client_.NextCallId(),
     };
     sent_ = tusk::Clock::Real()->Now();
-    client_.Start(options_->server, {.user = options_->user}, request,
-                  [this](tusk::StatusOr<std::string> answer) {
-                    const tusk::Status checked =
-                        answer.ok() ? Check(*answer) : std::move(answer).status();
-                    if (!checked.ok()) return progress_->ClientIsDone(checked);
-                    longest_ = std::max(longest_, tusk::Clock::Real()->Now() - sent_);
-                    ++next_;
-                    Next();
-                  });
+    client_.Start(
+        options_->server, options_->identity, request, [this](tusk::StatusOr<std::string> answer) {
+          const tusk::Status checked = answer.ok() ? Check(*answer) : std::move(answer).status();
+          if (!checked.ok()) return progress_->ClientIsDone(checked);
+          longest_ = std::max(longest_, tusk::Clock::Real()->Now() - sent_);
+          ++next_;
+          Next();
+        });
   }
 
   tusk::Duration longest() const { return longest_; }
@@ -181,7 +181,10 @@ class LoadClient {
 };
 
 tusk::Status Run(Options options) {
-  ASSIGN_OR_RETURN(options.user, tusk::ProcessUserName());
+  ASSIGN_OR_RETURN(const auto conf, tusk::Configuration::LoadDefault(""));
+  ASSIGN_OR_RETURN(const std::string account, tusk::ProcessUserName());
+  ASSIGN_OR_RETURN(options.identity,
+                   tusk::LogInTo(conf, options.server.ToString(), {options.server}, account));
   Progress progress(options.clients);
   std::vector<std::unique_ptr<LoadClient>> clients;
   const int64_t each = options.operation == "mkdirs" ? 1 : options.calls / options.clients;

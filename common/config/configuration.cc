@@ -10,6 +10,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "common/base/installation.h"
 #include "common/base/text.h"
 #include "common/config/core_keys.h"
 #include "common/config/default_xml.h"
@@ -111,8 +112,11 @@ std::string Configuration::FindConfDir(const std::string& config_dir) {
     const char* const dir = std::getenv(variable);
     if (dir != nullptr && *dir != '\0') return dir;
   }
-  // The Debian package's. A folder that a purge left behind has no site file.
-  return ::access("/etc/tusk/core-site.xml", F_OK) == 0 ? "/etc/tusk" : "";
+  // That of `tusk login`, then the machine's. A folder that a purge left behind has no site file.
+  for (const std::string& dir : {UserDataDir() + "/login", std::string("/etc/tusk")}) {
+    if (::access((dir + "/core-site.xml").c_str(), F_OK) == 0) return dir;
+  }
+  return "";
 }
 
 StatusOr<Configuration> Configuration::LoadDefault(const std::string& config_dir) {

@@ -7,6 +7,8 @@
 # TUSK_BIN: folder of the programs. Needs free ports; each test takes a range of 64 of its own.
 # TUSK_SLOWDOWN: how many times slower than a release build they are, at most; ctest sets it for a build
 # with a sanitizer. Limits of time grow with it; figures are judged only where it is 1 (compares_figures).
+# TUSK_TEST_SECURITY: "secure" or "encrypted" starts every cluster so. The test's account can read the secret, so
+# HADOOP_USER_NAME still chooses the user of Tusk's clients.
 set -euo pipefail
 : "${TUSK_BIN:?set TUSK_BIN to the folder of the programs}"
 # In CI, tests get only the programs of a bare system (scripts/bare_path.py). Stock clients and servers need more.
@@ -94,6 +96,12 @@ free_base_port() { "$scripts_folder/free_base_port"; }
 start_cluster() {
   # A container that is told to end has time for LeakSanitizer's look.
   compares_figures || set -- -D yarn.nodemanager.sleep-delay-before-sigkill.ms=$((250 * slowdown)) "$@"
+  case ${TUSK_TEST_SECURITY:-} in
+    "") ;;
+    secure) set -- --secure -D tusk.security.trust-all-users=true "$@" ;;
+    encrypted) set -- --encrypt -D tusk.security.trust-all-users=true "$@" ;;
+    *) fail "TUSK_TEST_SECURITY is neither secure nor encrypted" ;;
+  esac
   cluster=$scratch/cluster${#cluster_dirs[@]}
   cluster_dirs+=("$cluster")
   tusk cluster start --dir "$cluster" --base-port "$(free_base_port)" "$@" >"$scratch/start.log" 2>&1 ||

@@ -1,6 +1,7 @@
 #include "cli/commands/cluster/cluster.h"
 
 #include <fmt/core.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -16,6 +17,7 @@
 #include "common/base/random.h"
 #include "common/config/configuration.h"
 #include "common/config/namenode_keys.h"
+#include "common/config/security_keys.h"
 #include "common/config/yarn_keys.h"
 #include "common/io/env.h"
 #include "common/net/socket.h"
@@ -286,6 +288,7 @@ class Starter {
     RETURN_IF_ERROR(WaitFor(deadline, [&] { return probe_.CheckWrite(); }));
     if (options_.ha) RETURN_IF_ERROR(WaitFor(deadline, [&] { return probe_.CheckStandby(); }));
     if (!HasYarn()) return Status::Ok();
+    RETURN_IF_ERROR(WaitFor(deadline, [&] { return probe_.CheckUsersTokens(); }));
     return WaitFor(deadline, [&] { return probe_.CheckNodeManagers(nodemanagers, started_ms_); });
   }
 
@@ -378,6 +381,8 @@ Status LocalCluster::Start(const ClusterOptions& given, const std::string& targe
     RETURN_IF_ERROR(Starter(options, target).Check());  // leaves nothing behind
   // In a folder that is not empty, daemons may have disks of their own.
   if (IsEmptyFolder(options.dir)) RETURN_IF_ERROR(CheckRoom(options));
+  // Other accounts and their jobs need the site files, and must not be able to change them.
+  if (IsTurnedOn(options, keys::kSecureMode)) ::umask(S_IWGRP | S_IWOTH);
   RETURN_IF_ERROR(env->MakeDirs(paths.run));
   RETURN_IF_ERROR(env->MakeDirs(paths.logs));
   ASSIGN_OR_RETURN(const auto lock, env->Lock(paths.run + "/cluster.lock"));

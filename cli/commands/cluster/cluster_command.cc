@@ -20,6 +20,7 @@
 #include "common/base/web_url.h"
 #include "common/config/configuration.h"
 #include "common/config/disk_keys.h"
+#include "common/config/security_keys.h"
 
 namespace tusk::cli {
 
@@ -28,7 +29,7 @@ namespace {
 constexpr const char* kClusterUsage =
     R"(usage: tusk cluster start  [--dir DIR] [--lesson] [--workers N] [--racks R] [--ha]
                            [--base-port P] [--namenode-port P] [--disk hdd|RATE,SEEK|real]
-                           [-D key=value]... [--json]
+                           [--secure] [--encrypt] [-D key=value]... [--json]
        tusk cluster status [--dir DIR] [--json]
        tusk cluster stop   [--dir DIR]
        tusk cluster start|status|stop|restart DAEMON [--dir DIR]
@@ -40,6 +41,8 @@ The cluster remembers its options. On a running one, start revives dead daemons 
                    the cluster is your own in ~/.local/share/tusk, which commands find by themselves
   --lesson         4 workers of 256 MB on 2 racks, blocks of 1 MB, and a worker is dead after 10 s
   --ha             two NameNodes, two ResourceManagers and three JournalNodes; cannot be undone
+  --secure         authenticates every caller; this machine's accounts log in under their own names
+  --encrypt        the same, and encrypts the traffic
   --base-port      moves all ports away from Hadoop's defaults
   --namenode-port  makes the file system hdfs://localhost:P; 9000 for your own cluster
   --disk           makes each worker's disk as slow as a hard disk (hdd is 150MB/s,8ms)
@@ -49,13 +52,14 @@ The cluster remembers its options. On a running one, start revives dead daemons 
 
 constexpr int kSingleNodeGuidePort = 9000;
 
-// For a new cluster on a student's laptop, whose disk is often fuller than Hadoop's limit of 90 %. Lab
-// sheets act as the administrator accounts of the usual VMs and containers.
-constexpr std::pair<const char*, const char*> kLaptopKeys[] = {
-    {"yarn.nodemanager.disk-health-checker.max-disk-utilization-per-disk-percentage", "99.5"},
-    {"hadoop.user.group.static.mapping.overrides",
-     "dr.who=;cloudera=supergroup;hadoop=supergroup;hdfs=supergroup;hduser=supergroup;root="
-     "supergroup"}};
+// For a new cluster on a student's laptop, whose disk is often fuller than Hadoop's limit of 90 %.
+constexpr std::pair<const char*, const char*> kLaptopDiskLimit = {
+    "yarn.nodemanager.disk-health-checker.max-disk-utilization-per-disk-percentage", "99.5"};
+// Lab sheets act as the administrator accounts of the usual VMs and containers. A secure cluster drops this.
+constexpr std::pair<const char*, const char*> kLabAdministrators = {
+    "hadoop.user.group.static.mapping.overrides",
+    "dr.who=;cloudera=supergroup;hadoop=supergroup;hdfs=supergroup;hduser=supergroup;root="
+    "supergroup"};
 
 // With these, a small file has several blocks, and failures play out while a class is watching.
 constexpr std::pair<const char*, const char*> kLessonKeys[] = {
@@ -91,6 +95,14 @@ Syntax ClusterSyntax(ClusterArguments* out) {
     out->overrides.emplace_back(keys::kDisk.name, speed);
     return DiskSpeed::Parse(speed).status();
   };
+  const auto secure = [out](const std::string&) {
+    out->overrides.emplace_back(keys::kSecureMode.name, "true");
+    return Status::Ok();
+  };
+  const auto encrypt = [out, secure](const std::string& none) {
+    out->overrides.emplace_back(keys::kEncryption.name, "true");
+    return secure(none);
+  };
   const auto define = [out](const std::string& assignment) {
     const size_t equals = assignment.find('=');
     if (equals == std::string::npos || equals == 0) {
@@ -108,6 +120,8 @@ Syntax ClusterSyntax(ClusterArguments* out) {
                   Option::Flag("--lesson", &out->lesson),
                   Option::Flag("--ha", &out->ha),
                   Option::Flag("--json", &out->json),
+                  {"--secure", secure, /*takes_value=*/false},
+                  {"--encrypt", encrypt, /*takes_value=*/false},
                   {"--disk", set_disk},
                   {"-D", define}},
       .max_arguments = 2};
@@ -193,6 +207,19 @@ void PrintSlowDisks(const ClusterOptions& options) {
               (*speed)->ToString().c_str());
 }
 
+// The site files decide, because a key may have been added there by hand.
+void PrintWhoCanUse(const ClusterOptions& options) {
+  const auto conf = Configuration::Load(ClusterPaths(options.dir).conf).value_or(Configuration());
+  const auto is_on = [&](const BoolKey& key) { return conf.Get(key).value_or(false); };
+  if (!is_on(keys::kSecureMode)) {
+    std::puts("Anybody on this machine can use it, under any name; --secure changes that.");
+    return;
+  }
+  std::printf("Secure%s: it admits %sthe holders of tokens, under their own names.\n",
+              is_on(keys::kEncryption) ? " and encrypted" : "",
+              is_on(keys::kUnixLogin) ? "this machine's accounts and " : "");
+}
+
 void PrintTable(const ClusterStatus& status) {
   std::printf("%-26s %-14s %8s %10s %9s  %s\n", "DAEMON", "ADDRESS", "PID", "UPTIME", "MEMORY",
               "PAGE OR LOG");
@@ -263,7 +290,7 @@ StatusOr<ClusterOptions> StartOptions(const ClusterArguments& arguments) {
   // As Configuration keeps them: by name, the last one wins.
   std::map<std::string, std::string> overrides(options.overrides.begin(), options.overrides.end());
   if ((arguments.is_default || arguments.lesson) && !former.has_value()) {
-    overrides.insert(std::begin(kLaptopKeys), std::end(kLaptopKeys));
+    overrides.insert({kLaptopDiskLimit, kLabAdministrators});
   }
   if (arguments.lesson) {
     for (const auto& [key, value] : kLessonKeys) overrides[key] = value;
@@ -272,6 +299,9 @@ StatusOr<ClusterOptions> StartOptions(const ClusterArguments& arguments) {
     overrides[std::string(CurrentKeyName(key))] = value;
   }
   options.overrides.assign(overrides.begin(), overrides.end());
+  if (IsTurnedOn(options, keys::kSecureMode)) {
+    std::erase(options.overrides, std::pair<std::string, std::string>(kLabAdministrators));
+  }
   if (options.racks > options.workers) {
     return InvalidArgumentError("--racks " + std::to_string(options.racks) + ": more than the " +
                                 std::to_string(options.workers) + " workers");
@@ -316,6 +346,7 @@ int RunStart(const ClusterArguments& arguments) {
         kLateWorkerMemoryMb);
   }
   PrintSlowDisks(*options);
+  PrintWhoCanUse(*options);
   std::printf("Ready in %.2f s. ", ToSeconds(Clock::Real()->Now() - begin));
   if (arguments.is_default && ClusterOfConfDir(FindConfFolder("").path) == options->dir) {
     std::printf("Commands now use %s; `tusk cluster stop` ends it.\n", DefaultFs(*options).c_str());
@@ -332,6 +363,8 @@ int RunCluster(Invocation& invocation) {
   if (const auto code = ReadCommandLine(&invocation, ClusterSyntax(&arguments), kClusterUsage)) {
     return *code;
   }
+  // This command and its daemons act as the Unix account.
+  ::unsetenv("HADOOP_TOKEN_FILE_LOCATION");
   invocation.args.resize(2);
   const std::string& action = invocation.args[0];
   arguments.target = invocation.args[1];

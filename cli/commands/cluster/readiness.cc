@@ -6,8 +6,11 @@
 #include "client/file_system.h"
 #include "common/base/hex.h"
 #include "common/base/random.h"
+#include "common/config/core_keys.h"
+#include "common/config/security_keys.h"
 #include "common/net/socket.h"
 #include "common/rpc/ha_service_stub.h"
+#include "common/rpc/login.h"
 #include "common/security/user.h"
 
 namespace tusk::cli {
@@ -24,6 +27,23 @@ StatusOr<std::shared_ptr<FileSystem>> ConnectAsSuperuser(const Configuration& co
   FileSystemOptions options;
   ASSIGN_OR_RETURN(options.user, ProcessUserName());
   return FileSystem::Connect(conf, options);
+}
+
+// A daemon checks this token as it does one that was just issued. Issuing one would fail in safe mode.
+StatusOr<RpcIdentity> IdentityWithNewestToken(const Configuration& conf) {
+  ASSIGN_OR_RETURN(const std::string account, ProcessUserName());
+  ASSIGN_OR_RETURN(const std::string secret_file, conf.Get(keys::kClusterSecretFile));
+  ASSIGN_OR_RETURN(const ClusterSecret secret, ClusterSecret::Load(secret_file));
+  constexpr Duration kLife = std::chrono::minutes(1);
+  const RollingKeys signing_keys(secret, kDelegationKeyPurpose, kLife);
+  const int64_t now_ms = Clock::Real()->WallMillis();
+  const TokenClaims claims{.owner = account,
+                           .issued_ms = now_ms,
+                           .max_ms = now_ms + ToMillis(kLife),
+                           .sequence = INT32_MAX,
+                           .key_id = signing_keys.IdAt(now_ms)};
+  const Credentials token = SignToken(claims, signing_keys);
+  return RpcIdentity{.user = account, .login = LoginWith(*token.FindKind(kHdfsTokenKind))};
 }
 
 // A pair keeps that safe mode through restarts, and waiting does not end it.
@@ -58,6 +78,12 @@ StatusOr<Configuration> ClusterProbe::QuickConfiguration() const {
   return conf;
 }
 
+StatusOr<RpcIdentity> ClusterProbe::OwnIdentity() const {
+  ASSIGN_OR_RETURN(const Configuration conf, QuickConfiguration());
+  ASSIGN_OR_RETURN(const std::string account, ProcessUserName());
+  return LogIn(conf, account);
+}
+
 Status ClusterProbe::CheckListening(Service service, const char* who) const {
   return CheckAccepts({kMasterAddress, PortOf(options_, service)}, who);
 }
@@ -82,9 +108,9 @@ Status ClusterProbe::CheckJournals() const {
 
 Status ClusterProbe::CheckStandby() const {
   RpcClient client;
-  ASSIGN_OR_RETURN(const std::string user, ProcessUserName());
+  ASSIGN_OR_RETURN(const RpcIdentity identity, OwnIdentity());
   for (const Service service : {Service::kNameNodeRpc, Service::kSecondNameNodeRpc}) {
-    HaServiceStub namenode(&client, {kMasterAddress, PortOf(options_, service)}, {.user = user},
+    HaServiceStub namenode(&client, {kMasterAddress, PortOf(options_, service)}, identity,
                            std::chrono::seconds(1));
     ASSIGN_OR_RETURN(const HaServiceStatus status, namenode.GetServiceStatus());
     if (!status.ready_to_become_active && !TellsOfOperatorsSafeMode(status.not_ready_reason)) {
@@ -114,7 +140,7 @@ std::optional<bool> ClusterProbe::IsActive(const DaemonSpec& daemon) const {
   const std::string what = namenode ? "rpc" : "admin";
   const int port = std::ranges::find(daemon.ports, what, &DaemonSpec::Port::what)->number;
   RpcClient client;
-  HaServiceStub master(&client, {daemon.address, port}, {.user = ProcessUserName().value_or("")},
+  HaServiceStub master(&client, {daemon.address, port}, OwnIdentity().value_or(RpcIdentity()),
                        std::chrono::seconds(1));
   const StatusOr<HaServiceStatus> status = master.GetServiceStatus();
   if (!status.ok()) return std::nullopt;
@@ -122,6 +148,12 @@ std::optional<bool> ClusterProbe::IsActive(const DaemonSpec& daemon) const {
 }
 
 StatusOr<std::unique_ptr<yarnlite::YarnClient>> ClusterProbe::ConnectToYarn() {
+  ASSIGN_OR_RETURN(const RpcIdentity identity, OwnIdentity());
+  return ConnectToYarnAs(identity);
+}
+
+StatusOr<std::unique_ptr<yarnlite::YarnClient>> ClusterProbe::ConnectToYarnAs(
+    const RpcIdentity& identity) {
   Status listening;
   for (const ResourceManagerServices& services : ResourceManagersOf(options_)) {
     listening = CheckListening(services.rpc, "the ResourceManager");
@@ -130,7 +162,8 @@ StatusOr<std::unique_ptr<yarnlite::YarnClient>> ClusterProbe::ConnectToYarn() {
   RETURN_IF_ERROR(listening);
   ASSIGN_OR_RETURN(const Configuration conf, QuickConfiguration());
   ASSIGN_OR_RETURN(auto client_options, yarnlite::YarnClientOptions::FromConfiguration(conf));
-  ASSIGN_OR_RETURN(client_options.user, ProcessUserName());
+  client_options.user = identity.user;
+  client_options.login = identity.login;
   client_options.retry_for = Duration(0);
   client_options.call_timeout = std::chrono::seconds(2);
   return yarnlite::YarnClient::Create(client_options);
@@ -172,6 +205,15 @@ Status ClusterProbe::CheckNodeManagers(const std::set<std::string>& fresh, int64
   if (unhealthy.empty()) return missing;
   return UnavailableError("worker " + unhealthy.front().id.host +
                           " is unhealthy: " + unhealthy.front().health_report);
+}
+
+Status ClusterProbe::CheckUsersTokens() {
+  ASSIGN_OR_RETURN(const Configuration conf, QuickConfiguration());
+  ASSIGN_OR_RETURN(const bool secure, conf.Get(keys::kSecureMode));
+  if (!secure) return Status::Ok();
+  ASSIGN_OR_RETURN(const RpcIdentity identity, IdentityWithNewestToken(conf));
+  ASSIGN_OR_RETURN(const auto client, ConnectToYarnAs(identity));
+  return client->Nodes({yarnlite::NodeState::kRunning}).status();
 }
 
 Status ClusterProbe::CheckWrite() {

@@ -9,6 +9,7 @@
 #include "cli/commands/cluster/cluster.h"
 #include "common/base/status.h"
 #include "common/config/configuration.h"
+#include "common/rpc/client.h"
 #include "yarnlite/client/yarn_client.h"
 
 namespace tusk::cli {
@@ -30,6 +31,8 @@ class ClusterProbe {
   std::optional<bool> IsActive(const DaemonSpec& daemon) const;
   // Whether something listens on the daemon's first port.
   static Status CheckListening(const DaemonSpec& daemon);
+  // Whether a secure ResourceManager has fetched the registry, without which it accepts no user's token.
+  Status CheckUsersTokens();
   // Writes a small file and deletes it.
   Status CheckWrite();
   // Creates /user/NAME for the user who runs the cluster, and with it a /tmp for everybody.
@@ -41,7 +44,9 @@ class ClusterProbe {
   StatusOr<int> KillApplications();
 
  private:
+  StatusOr<RpcIdentity> OwnIdentity() const;
   StatusOr<std::unique_ptr<yarnlite::YarnClient>> ConnectToYarn();
+  StatusOr<std::unique_ptr<yarnlite::YarnClient>> ConnectToYarnAs(const RpcIdentity& identity);
   StatusOr<std::vector<yarnlite::NodeReport>> RunningNodes();
   StatusOr<Configuration> QuickConfiguration() const;
   Status CheckANameNode() const;

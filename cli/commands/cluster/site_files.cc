@@ -10,7 +10,9 @@
 #include "common/config/configuration.h"
 #include "common/config/default_xml.h"
 #include "common/config/hadoop_xml.h"
+#include "common/config/security_keys.h"
 #include "common/io/env.h"
+#include "common/security/certificates.h"
 #include "yarnlite/api/machine.h"
 
 namespace tusk::cli {
@@ -88,6 +90,45 @@ void AddResourceManagers(const ClusterOptions& options, Keys* keys) {
   keys->insert(keys->end(), {{"yarn.resourcemanager.ha.enabled", "true"},
                              {"yarn.resourcemanager.ha.rm-ids", "rm1,rm2"},
                              {"yarn.resourcemanager.cluster-id", "yarn1"}});
+}
+
+std::string AuthorityFile(const ClusterOptions& options) {
+  return ClusterPaths(options.dir).conf + "/ca.pem";
+}
+
+// With HTTPS_ONLY, Java looks the same ports up under other keys.
+Keys HttpsAddressKeys(const Keys& layout) {
+  Keys https;
+  for (const auto& [key, value] : layout) {
+    std::string renamed = ReplaceAll(key, ".http-address", ".https-address");
+    renamed = ReplaceAll(renamed, ".webapp.address", ".webapp.https.address");
+    if (renamed != key) https.emplace_back(renamed, "${" + key + "}");
+  }
+  return https;
+}
+
+// The keys without "tusk." are for stock clients. python/tusk/_setup/site_files.py sets them on hosts.
+Keys SecurityKeys(const ClusterOptions& options, const Keys& layout) {
+  if (!IsTurnedOn(options, keys::kSecureMode)) return {};
+  Keys added = {{"tusk.security.unix-login", "true"},
+                // Only with this spelling do both Java and hdfs-native use their tokens.
+                {"hadoop.security.authentication", "SIMPLE"}};
+  if (!IsTurnedOn(options, keys::kEncryption)) return added;
+  added.insert(added.end(), {{"tusk.tls.authority.file", AuthorityFile(options)},
+                             {"hadoop.rpc.protection", "privacy"},
+                             {"dfs.encrypt.data.transfer.cipher.suites", "AES/CTR/NoPadding"},
+                             {"dfs.http.policy", "HTTPS_ONLY"},
+                             {"yarn.http.policy", "HTTPS_ONLY"},
+                             {"mapreduce.jobhistory.http.policy", "HTTPS_ONLY"}});
+  const Keys https = HttpsAddressKeys(layout);
+  added.insert(added.end(), https.begin(), https.end());
+  return added;
+}
+
+Status WriteAuthority(const ClusterOptions& options) {
+  ASSIGN_OR_RETURN(const ClusterSecret secret,
+                   ClusterSecret::Load(ClusterPaths(options.dir).secret));
+  return Env::Posix()->WriteFileAtomically(AuthorityFile(options), AuthorityCertificate(secret));
 }
 
 Keys LayoutKeys(const ClusterOptions& options) {
@@ -209,13 +250,22 @@ StatusOr<std::string> WithAddedKeys(const std::string& path, const std::string& 
 
 }  // namespace
 
+bool IsTurnedOn(const ClusterOptions& options, const BoolKey& key) {
+  Configuration conf;
+  for (const auto& [name, value] : options.overrides) conf.Set(name, value);
+  return conf.Get(key).value_or(false);
+}
+
 std::map<std::string, std::string> SiteFiles(const ClusterOptions& options) {
   std::map<std::string, Configuration> files;
   for (const KeyTable& table : AllKeyTables()) {
     const std::string file(table.file);
     files[file.substr(0, file.find('-')) + "-site.xml"];
   }
-  for (const auto& [key, value] : LayoutKeys(options)) files[SiteFileOf(key)].Set(key, value);
+  const Keys layout = LayoutKeys(options);
+  for (const auto& [key, value] : layout) files[SiteFileOf(key)].Set(key, value);
+  for (const auto& [key, value] : SecurityKeys(options, layout))
+    files[SiteFileOf(key)].Set(key, value);
   for (const auto& [key, value] : options.overrides) {
     const std::string name(CurrentKeyName(key));
     files[SiteFileOf(name)].Set(name, value);
@@ -237,6 +287,7 @@ Status CheckOverrides(const ClusterOptions& options) {
     if (declared == nullptr) continue;
     RETURN_IF_ERROR(std::visit([&](const auto* k) { return conf.Get(*k).status(); }, *declared));
   }
+  if (IsTurnedOn(options, keys::kEncryption)) RETURN_IF_ERROR(CheckAuthentication(conf));
   // Keys may end in the names of the pair.
   if (options.ha) conf.Set(std::string("dfs.ha.namenodes.") + kNameservice, "nn1,nn2");
   const auto unknown = conf.UnknownTuskKeys();
@@ -249,6 +300,7 @@ Status WriteConfFolder(const ClusterOptions& options) {
   const ClusterPaths paths(options.dir);
   RETURN_IF_ERROR(env->MakeDirs(paths.conf));
   RETURN_IF_ERROR(MakeSecret(paths.secret));
+  if (IsTurnedOn(options, keys::kEncryption)) RETURN_IF_ERROR(WriteAuthority(options));
   std::string racks = "# The rack of each worker.\n";
   for (int i = 0; i < options.workers; ++i) {
     racks += WorkerAddress(i) + " " + WorkerRack(options, i) + "\n";

@@ -7,8 +7,12 @@
 
 #include "cli/commands/cluster/cluster_layout.h"
 #include "common/base/status.h"
+#include "common/config/config_key.h"
 
 namespace tusk::cli {
+
+// Whether an override sets `key` to true.
+bool IsTurnedOn(const ClusterOptions& options, const BoolKey& key);
 
 // The text of each site file by its name ("hdfs-site.xml"): what the layout says, then the
 // overrides. Usable by any Hadoop client with HADOOP_CONF_DIR alone.

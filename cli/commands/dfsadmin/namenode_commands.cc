@@ -39,7 +39,7 @@ int OnEachNamenode(const AdminCall& call, const std::string& what, const Namenod
   if (all->empty()) return OnActiveNamenode(call, step);
   int code = kExitOk;
   for (const HostPort& namenode : *all) {
-    const auto admin = ConnectAdmin(call.conf, namenode);
+    const auto admin = ConnectNameNodeAdmin(call.conf, namenode);
     const StatusOr<std::string> text = admin.ok() ? step(**admin) : admin.status();
     if (text.ok()) {
       std::printf("%s for %s\n", text->c_str(), AddressText(namenode).c_str());

@@ -12,7 +12,7 @@
 #include "common/config/yarn_keys.h"
 #include "common/rpc/client.h"
 #include "common/rpc/ha_service_stub.h"
-#include "common/security/user.h"
+#include "common/rpc/login.h"
 
 namespace tusk::cli {
 namespace {
@@ -41,6 +41,7 @@ class HaMasters {
     }
     ASSIGN_OR_RETURN(opened->addresses_, client::NameNodesOf(conf, name));
     opened->kind_ = "namenode";
+    ASSIGN_OR_RETURN(opened->identity_, LogInTo(conf, name, opened->addresses_));
     RETURN_IF_ERROR(opened->ReadCallOptions(conf));
     return opened;
   }
@@ -55,6 +56,7 @@ class HaMasters {
       ASSIGN_OR_RETURN(opened->addresses_.emplace_back(), ParseHostPort(address, 8033));
     }
     opened->kind_ = "resourcemanager";
+    ASSIGN_OR_RETURN(opened->identity_, LogIn(conf));
     RETURN_IF_ERROR(opened->ReadCallOptions(conf));
     return opened;
   }
@@ -66,13 +68,12 @@ class HaMasters {
       return InvalidArgumentError("Unable to determine service address for " + kind_ + " '" + id +
                                   "'");
     }
-    return HaServiceStub(&client_, addresses_[static_cast<size_t>(it - ids_.begin())],
-                         {.user = user_}, limits_.at(purpose));
+    return HaServiceStub(&client_, addresses_[static_cast<size_t>(it - ids_.begin())], identity_,
+                         limits_.at(purpose));
   }
 
  private:
   Status ReadCallOptions(const Configuration& conf) {
-    ASSIGN_OR_RETURN(user_, CurrentUserName());
     ASSIGN_OR_RETURN(limits_[Purpose::kCheck], conf.Get(keys::kHaCheckTimeout));
     ASSIGN_OR_RETURN(limits_[Purpose::kStepDown], conf.Get(keys::kHaToStandbyTimeout));
     ASSIGN_OR_RETURN(limits_[Purpose::kActivate], conf.Get(keys::kHaToActiveTimeout));
@@ -82,7 +83,7 @@ class HaMasters {
   std::string kind_;
   std::vector<std::string> ids_;
   std::vector<HostPort> addresses_;
-  std::string user_;
+  RpcIdentity identity_;
   std::map<Purpose, Duration> limits_;
   RpcClient client_;
 };

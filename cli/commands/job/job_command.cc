@@ -53,6 +53,18 @@ bool MoveGenericOptionsFirst(std::vector<std::string>* args) {
   return true;
 }
 
+// These are in python/tusk/_setup.
+constexpr std::pair<const char*, const char*> kSetupCommands[] = {
+    {"lab", "lists the eight labs, or sets one up"},
+    {"install", "adds Hadoop's jars for Java jobs, or `import pyspark`"},
+    {"uninstall", "undoes install pyspark"},
+    {"isolate", "gives each user's jobs a Unix id; needs sudo"},
+    {"setup", "makes this machine a master or a worker; needs sudo"},
+    {"users", "enrols a roster, or revokes a user"},
+    {"login", "logs you in to a secure cluster"},
+    {"logout", "undoes login"},
+    {"env", "prints the variables that log stock clients in"}};
+
 }  // namespace
 
 void AddJobCommands(CommandTable* table) {
@@ -67,14 +79,10 @@ void AddJobCommands(CommandTable* table) {
               /*generic_options=*/false});
   table->Add(
       {"hive", "runs HiveQL statements on tusk sql", &RunPythonCommand, /*generic_options=*/false});
-  table->Add({"lab", "lists the eight labs, or sets one up", &RunPythonCommand,
-              /*generic_options=*/false, /*reads_configuration=*/false});
-  table->Add({"install", "adds Hadoop's jars for Java jobs, or `import pyspark`", &RunPythonCommand,
-              /*generic_options=*/false, /*reads_configuration=*/false});
-  table->Add({"uninstall", "undoes install pyspark", &RunPythonCommand, /*generic_options=*/false,
-              /*reads_configuration=*/false});
-  table->Add({"isolate", "gives each user's jobs a Unix id; needs sudo", &RunPythonCommand,
-              /*generic_options=*/false, /*reads_configuration=*/false});
+  for (const auto& [name, summary] : kSetupCommands) {
+    table->Add({name, summary, &RunPythonCommand, /*generic_options=*/false,
+                /*reads_configuration=*/false});
+  }
   table->Add({"job", "the same as mapred job", &RunMapredJob});
   table->Add({"mapred job", "lists, shows and ends jobs", &RunMapredJob});
   table->Add({"mapred streaming", "runs any programs as mapper and reducer", &RunMapredStreaming,
