@@ -11,7 +11,7 @@ tusk_test(common_rpc_test SRCS frame_test.cc exceptions_test.cc loopback_test.cc
 
 # Secure mode: how clients log in, and how daemons check that.
 tusk_library(common_login SRCS encryption.cc login.cc namenode_addresses.cc token_file.cc DEPS common_rpc)
-tusk_library(common_server_security SRCS revocation_poller.cc server_security.cc token_stub.cc
+tusk_library(common_server_security SRCS audit_log.cc revocation_poller.cc server_security.cc service_policy.cc token_stub.cc
              DEPS common_login proto_tusk_tokens)
 
 # HDFS's calls and messages as plain structs; who speaks no HDFS does not link it.

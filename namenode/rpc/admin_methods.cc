@@ -173,6 +173,7 @@ void AddRefreshNodes(Namesystem* namesystem,
         }
         refresh([call](Status refreshed) { call.Finish(std::move(refreshed)); });
       });
+  table->Allow(Access::kAdministrator, {"refreshNodes"});
 }
 
 CallTable UserMappingsCalls(GroupMapping* groups) {
@@ -186,6 +187,7 @@ CallTable UserMappingsCalls(GroupMapping* groups) {
           call.Finish(Status::Ok());
         });
       });
+  table.Allow(Access::kUser, {"getGroupsForUser"});
   return table;
 }
 

@@ -29,6 +29,7 @@ void AddRefreshMethod(const char* method, std::function<Status()> run, CallTable
   table->Add<NoFields, NoFields>(
       {method, CallKind::kUnchecked, method, RpcRun::kSlow},
       [run = std::move(run)](const Caller&, const NoFields&, NoFields*) { return run(); });
+  table->Allow(Access::kAdministrator, {method});
 }
 
 // `tusk cluster start` sets no tusk.log.dir, but sends standard error to a file. Empty if it goes to none.
@@ -100,6 +101,17 @@ std::string AuditedMode(Namesystem* ns, const AuditEvent& event) {
   return mode_at(paths.target.empty() ? paths.source : paths.target);
 }
 
+std::string AuditLine(Namesystem* ns, const AuditEvent& event, bool with_caller_context) {
+  std::string line =
+      fmt::format("allowed={}\tugi={}\tip=/{}\tcmd={}\tsrc={}\tdst={}\tperm={}\tproto={}",
+                  event.allowed, AuditField(UgiText(event.call.user())), event.call.peer().host,
+                  event.command, AuditField(event.paths.source), AuditField(event.paths.target),
+                  AuditField(AuditedMode(ns, event)), event.over_http ? "webhdfs" : "rpc");
+  const std::string& context = event.call.header().caller_context;
+  if (with_caller_context && !context.empty()) line += "\tcallerContext=" + AuditField(context);
+  return line;
+}
+
 CallTable ReconfigurationCalls(const Namesystem* ns, Reconfigurer* reconfigurer) {
   CallTable table(protocols::kReconfiguration, "security.reconfiguration.protocol.acl");
   table.Add<NoFields, NoFields>(
@@ -123,6 +135,8 @@ CallTable ReconfigurationCalls(const Namesystem* ns, Reconfigurer* reconfigurer)
         reconfigurer->PutKeys(out);
         return Status::Ok();
       });
+  table.Allow(Access::kAdministrator,
+              {"startReconfiguration", "getReconfigurationStatus", "listReconfigurableProperties"});
   return table;
 }
 
@@ -137,18 +151,13 @@ StatusOr<std::unique_ptr<Administration>> Administration::Make(const Configurati
   made->groups_ = groups;
   ASSIGN_OR_RETURN(made->log_dir_, conf.Get(keys::kLogDir));
   if (made->log_dir_.empty()) made->log_dir_ = FolderOfStandardError();
-  ASSIGN_OR_RETURN(made->authorizes_, conf.Get(keys::kAuthorization));
+  ASSIGN_OR_RETURN(made->policy_, ServicePolicy::Open(conf));
   ASSIGN_OR_RETURN(const std::string audit_file, conf.Get(keys::kAuditLogFile));
-  ASSIGN_OR_RETURN(const bool caller_context, conf.Get(keys::kAuditCallerContext));
+  ASSIGN_OR_RETURN(made->audits_caller_context_, conf.Get(keys::kAuditCallerContext));
   if (!audit_file.empty()) {
-    ASSIGN_OR_RETURN(made->audit_, AuditLog::Open(audit_file, caller_context, clock));
-  }
-  ServicePolicy policy;
-  if (made->authorizes_) {
-    ASSIGN_OR_RETURN(policy, ServicePolicy::FromConfiguration(conf));
+    ASSIGN_OR_RETURN(made->audit_, AuditLog::Open(audit_file, "FSNamesystem.audit", clock));
   }
   WriterLock lock(made->mu_);
-  made->policy_ = std::move(policy);
   made->proxy_users_ = std::move(proxy_users);
   return made;
 }
@@ -159,26 +168,13 @@ CallEntry::Dependencies Administration::WithHooks(Namesystem* namesystem,
     ReaderLock lock(mu_);
     return proxy_users_.Authorize(user, host);
   };
-  if (authorizes_) dependencies.may_use = std::bind_front(&Administration::MayUse, this);
+  dependencies.policy = policy_.get();
   if (audit_ != nullptr) {
     dependencies.audit = [this, namesystem](const AuditEvent& event) {
-      audit_->Add(event, AuditedMode(namesystem, event));
+      audit_->Add(AuditLine(namesystem, event, audits_caller_context_));
     };
   }
   return dependencies;
-}
-
-RpcProtocol Administration::Authorized(const std::string& acl_key, RpcProtocol protocol) const {
-  if (!authorizes_) return protocol;
-  protocol.WrapHandlers([&](const RpcProtocol::Method& method) -> RpcProtocol::Handler {
-    return [this, acl_key, run = method.handler](const std::shared_ptr<RpcCall>& call) {
-      Status allowed = MayUse(acl_key, *call);
-      if (allowed.ok()) return run(call);
-      call->SkipReplyGate();
-      call->Finish(std::move(allowed));
-    };
-  });
-  return protocol;
 }
 
 void Administration::AddMetaSave(Namesystem* namesystem, CallTable* table) const {
@@ -187,6 +183,7 @@ void Administration::AddMetaSave(Namesystem* namesystem, CallTable* table) const
       [this, namesystem](const Caller& caller, const auto& in, auto*) {
         return SaveMeta(namesystem, caller, log_dir_, in.filename());
       });
+  table->Allow(Access::kAdministrator, {"metaSave"});
 }
 
 std::vector<CallTable> Administration::RefreshCalls(const Namesystem* namesystem,
@@ -213,6 +210,7 @@ std::vector<CallTable> Administration::RefreshCalls(const Namesystem* namesystem
                                         "' does not exist in RefreshRegistry. Valid options are: ",
                                     Reason::kBadParameter);
       });
+  generic.Allow(Access::kAdministrator, {"refresh"});
   return {policy, users, queue, generic, ReconfigurationCalls(namesystem, reconfigurer)};
 }
 
@@ -230,26 +228,10 @@ Status Administration::RefreshCallQueue() const {
   return Status::Ok();
 }
 
-Status Administration::MayUse(const std::string& acl_key, const RpcCall& call) const {
-  ReaderLock lock(mu_);
-  return policy_.Check(acl_key, call);
-}
-
 Status Administration::RefreshPolicy() {
-  if (!authorizes_) {
-    return PermissionDeniedError("Service Level Authorization not enabled!",
-                                 Reason::kAuthorization);
-  }
   ASSIGN_OR_RETURN(const Configuration conf, reload_());
-  // Without the key the policy's file was not read, and everybody would be let in.
-  ASSIGN_OR_RETURN(const bool still_on, conf.Get(keys::kAuthorization));
-  if (!still_on)
-    return FailedPreconditionError("only a restart ends hadoop.security.authorization");
   RETURN_IF_ERROR(CheckDaemonSecurity(conf));
-  ASSIGN_OR_RETURN(ServicePolicy policy, ServicePolicy::FromConfiguration(conf));
-  WriterLock lock(mu_);
-  policy_ = std::move(policy);
-  return Status::Ok();
+  return policy_->Refresh(conf);
 }
 
 Status Administration::RefreshProxyUsers() {

@@ -12,10 +12,10 @@
 #include <vector>
 
 #include "common/config/configuration.h"
+#include "common/rpc/audit_log.h"
 #include "common/rpc/reconfigurer.h"
-#include "namenode/rpc/audit_log.h"
+#include "common/rpc/service_policy.h"
 #include "namenode/rpc/call_entry.h"
-#include "namenode/rpc/service_policy.h"
 
 namespace tusk::namenode {
 
@@ -31,10 +31,10 @@ class Administration {
                                                         ProxyUsers proxy_users, Reload reload,
                                                         GroupMapping* groups, const Clock* clock);
 
-  // Sets may_impersonate, and may_use and audit where they are configured.
+  // Sets may_impersonate, policy, and audit where it is configured.
   CallEntry::Dependencies WithHooks(Namesystem* namesystem, CallEntry::Dependencies dependencies);
   // For HAServiceProtocol, which does not pass the call entry.
-  RpcProtocol Authorized(const std::string& acl_key, RpcProtocol protocol) const;
+  const ServicePolicy& policy() const { return *policy_; }
 
   // Adds metaSave, which writes into the folder of the logs, to ClientProtocol's table.
   void AddMetaSave(Namesystem* namesystem, CallTable* table) const;
@@ -44,8 +44,7 @@ class Administration {
  private:
   Administration() = default;
 
-  Status MayUse(const std::string& acl_key, const RpcCall& call) const EXCLUDES(mu_);
-  Status RefreshPolicy() EXCLUDES(mu_);
+  Status RefreshPolicy();
   Status RefreshProxyUsers() EXCLUDES(mu_);
   Status RefreshCallQueue() const;
 
@@ -53,11 +52,11 @@ class Administration {
   Reload reload_;
   GroupMapping* groups_ = nullptr;
   std::string log_dir_;
-  bool authorizes_ = false;
+  std::unique_ptr<ServicePolicy> policy_;
+  bool audits_caller_context_ = false;
   std::unique_ptr<AuditLog> audit_;  // null: there is none
 
   mutable SharedMutex mu_;
-  ServicePolicy policy_ GUARDED_BY(mu_);
   ProxyUsers proxy_users_ GUARDED_BY(mu_);
 };
 

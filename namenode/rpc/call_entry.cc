@@ -6,6 +6,7 @@
 
 #include "common/concurrent/notification.h"
 #include "common/rpc/client_protocol_stub.h"
+#include "common/rpc/server_security.h"
 #include "namenode/ha/answer_gate.h"
 #include "namenode/ha/ha_role.h"
 #include "namenode/namesystem/arguments.h"
@@ -74,17 +75,22 @@ void CallEntry::Configure(RpcServerOptions* options) const {
     gate->Hold(std::move(release));
   };
   // An access list may name groups, so then every call needs them.
-  if (deps_.may_use == nullptr) options->without_groups = {"renewLease", "getServerDefaults"};
+  if (!deps_.policy->enabled()) options->without_groups = {"renewLease", "getServerDefaults"};
+  if (deps_.security == nullptr) return;
+  deps_.security->Configure(options);
+  options->check_access = std::bind_front(&CallEntry::CheckAccess, this);
 }
 
 RpcProtocol CallEntry::Guard(const CallTable& table) {
   RpcProtocol protocol = table.protocol();
   protocol.WrapHandlers([&](const RpcProtocol::Method& method) {
     const CallTable::Entry& entry = table.At(method.name);
-    RpcProtocol::Handler run = Audited(entry, method.handler);
+    entries_[method.name] = entry;
+    RpcProtocol::Handler run = Audited(entry.operation, method.handler);
     if (entry.operation.kind != CallKind::kRead) run = NewestCopyOnly(std::move(run));
-    return Authorized(table.acl_key(), OnTheActive(entry.operation, std::move(run)));
+    return OnTheActive(entry.operation, std::move(run));
   });
+  protocol = deps_.policy->Authorized(table.acl_key(), std::move(protocol));
   if (protocol.name() == kClientProtocolName) {
     client_protocol_ = protocol;
     client_acl_key_ = table.acl_key();
@@ -92,18 +98,35 @@ RpcProtocol CallEntry::Guard(const CallTable& table) {
   return protocol;
 }
 
-RpcProtocol::Handler CallEntry::Audited(const CallTable::Entry& entry,
+Status CallEntry::CheckAccess(Access access, const RpcCall& call) const {
+  if (deps_.security == nullptr) return Status::Ok();
+  Status allowed = deps_.security->CheckAccess(access, call.user(), call.method());
+  if (!allowed.ok() && deps_.audit != nullptr) Audit(call, /*allowed=*/false);
+  return allowed;
+}
+
+void CallEntry::Audit(const RpcCall& call, bool allowed) const {
+  AuditEvent event{.allowed = allowed,
+                   .call = call,
+                   .command = call.method(),
+                   .over_http = call.peer().port == 0};
+  if (const auto found = entries_.find(call.method()); found != entries_.end()) {
+    const CallTable::Entry& entry = found->second;
+    if (!entry.operation.audited_as.empty()) event.command = entry.operation.audited_as;
+    event.paths = entry.paths(call.request());
+  }
+  deps_.audit(event);
+}
+
+// Secure mode records every denial, also for a method that is not audited otherwise.
+RpcProtocol::Handler CallEntry::Audited(const Operation& operation,
                                         RpcProtocol::Handler run) const {
-  if (deps_.audit == nullptr || entry.operation.audited_as.empty()) return run;
-  return [this, entry = std::make_shared<const CallTable::Entry>(entry),
-          run = std::move(run)](const std::shared_ptr<RpcCall>& call) {
-    call->OnFinish([this, entry](const RpcCall& ended, const Status& status) {
-      if (!status.ok() && status.code() != Code::kPermissionDenied) return;
-      deps_.audit({.allowed = status.ok(),
-                   .call = ended,
-                   .command = entry->operation.audited_as,
-                   .paths = entry->paths(ended.request()),
-                   .over_http = ended.peer().port == 0});
+  const bool audits_success = !operation.audited_as.empty();
+  if (deps_.audit == nullptr || (!audits_success && deps_.security == nullptr)) return run;
+  return [this, audits_success, run = std::move(run)](const std::shared_ptr<RpcCall>& call) {
+    call->OnFinish([this, audits_success](const RpcCall& ended, const Status& status) {
+      const bool denied = status.code() == Code::kPermissionDenied;
+      if (denied || (status.ok() && audits_success)) Audit(ended, status.ok());
     });
     run(call);
   };
@@ -137,25 +160,14 @@ RpcProtocol::Handler CallEntry::OnTheActive(const Operation& operation,
   };
 }
 
-RpcProtocol::Handler CallEntry::Authorized(const std::string& acl_key,
-                                           RpcProtocol::Handler run) const {
-  if (deps_.may_use == nullptr) return run;
-  return [this, acl_key, run = std::move(run)](const std::shared_ptr<RpcCall>& call) {
-    Status allowed = deps_.may_use(acl_key, *call);
-    if (allowed.ok()) return run(call);
-    call->SkipReplyGate();
-    call->Finish(std::move(allowed));
-  };
-}
-
-StatusOr<std::shared_ptr<RpcPeer>> CallEntry::PeerFor(const std::string& user,
-                                                      const std::string& acts_for,
+StatusOr<std::shared_ptr<RpcPeer>> CallEntry::PeerFor(const User& user, const std::string& acts_for,
                                                       const std::string& host) const {
-  RETURN_IF_ERROR(CheckAccountName("user name", user));
+  RETURN_IF_ERROR(CheckAccountName("user name", user.name));
   RETURN_IF_ERROR(CheckAccountName("user name", acts_for));
   const auto peer = std::make_shared<RpcPeer>(RpcPeer{.host = host});
-  peer->user.name = ShortUserName(acts_for.empty() ? user : acts_for);
-  if (!acts_for.empty()) peer->user.real_name = ShortUserName(user);
+  peer->user.name = ShortUserName(acts_for.empty() ? user.name : acts_for);
+  if (!acts_for.empty()) peer->user.real_name = ShortUserName(user.name);
+  peer->user.method = user.method;
   // A look-up may hang, and then it ends after we have given up.
   const auto found = std::make_shared<Notification>();
   deps_.groups->Resolve(peer->user.name, [peer, found](GroupMapping::Groups groups) {
@@ -164,14 +176,15 @@ StatusOr<std::shared_ptr<RpcPeer>> CallEntry::PeerFor(const std::string& user,
   });
   for (Duration waited{0}; !found->WaitFor(kStopCheckInterval); waited += kStopCheckInterval) {
     if (stopped_ || waited >= kInProcessLimit) {
-      return UnavailableError("the groups of " + user + " are not known yet", Reason::kRetriable);
+      return UnavailableError("the groups of " + user.name + " are not known yet",
+                              Reason::kRetriable);
     }
   }
   if (!acts_for.empty()) RETURN_IF_ERROR(deps_.may_impersonate(peer->user, host));
   return peer;
 }
 
-StatusOr<Caller> CallEntry::AdmitOverHttp(const std::string& user, const std::string& host,
+StatusOr<Caller> CallEntry::AdmitOverHttp(const User& user, const std::string& host, Access access,
                                           const std::string& command, const std::string& path,
                                           const std::function<Status(const Caller&)>& check) const {
   ASSIGN_OR_RETURN(const auto peer, PeerFor(user, "", host));
@@ -181,7 +194,10 @@ StatusOr<Caller> CallEntry::AdmitOverHttp(const std::string& user, const std::st
   binding.protocol = kClientProtocolName;
   call->Bind(std::move(binding));
   Caller caller = CallerOf(*call);
-  Status allowed = deps_.may_use ? deps_.may_use(client_acl_key_, *call) : Status::Ok();
+  Status allowed = deps_.policy->Check(client_acl_key_, *call);
+  if (allowed.ok() && deps_.security != nullptr) {
+    allowed = deps_.security->CheckAccess(access, caller.user, command);
+  }
   if (allowed.ok()) allowed = check(caller);
   if (deps_.audit) {
     deps_.audit({.allowed = allowed.ok(),
@@ -196,7 +212,7 @@ StatusOr<Caller> CallEntry::AdmitOverHttp(const std::string& user, const std::st
   return caller;
 }
 
-StatusOr<std::unique_ptr<ClientProtocol>> CallEntry::ClientFor(const std::string& user,
+StatusOr<std::unique_ptr<ClientProtocol>> CallEntry::ClientFor(const User& user,
                                                                const std::string& acts_for,
                                                                const std::string& host) {
   ASSIGN_OR_RETURN(const auto peer, PeerFor(user, acts_for, host));
@@ -205,6 +221,13 @@ StatusOr<std::unique_ptr<ClientProtocol>> CallEntry::ClientFor(const std::string
                                              google::protobuf::MessageLite* response) {
     return CallInProcess(peer, method, request, response);
   });
+}
+
+Status CallEntry::CallAs(const User& user, const std::string& acts_for, const std::string& host,
+                         std::string_view method, const google::protobuf::MessageLite& request,
+                         google::protobuf::MessageLite* response) const {
+  ASSIGN_OR_RETURN(const auto peer, PeerFor(user, acts_for, host));
+  return CallInProcess(peer, method, request, response);
 }
 
 Status CallEntry::CallInProcess(const std::shared_ptr<const RpcPeer>& peer, std::string_view method,
@@ -225,7 +248,12 @@ Status CallEntry::CallInProcess(const std::shared_ptr<const RpcPeer>& peer, std:
   const auto owner = std::make_shared<InProcessOwner>(deps_.gate);
   const auto call = std::make_shared<RpcCall>(owner, peer, RpcCallHeader{});
   call->Bind(std::move(binding));
-  found.handler(call);
+  if (Status allowed = CheckAccess(found.access, *call); allowed.ok()) {
+    found.handler(call);
+  } else {
+    call->SkipReplyGate();
+    call->Finish(std::move(allowed));
+  }
   ASSIGN_OR_RETURN(const std::string bytes, owner->Wait(stopped_));
   return ParseResponse(method, bytes, response);
 }

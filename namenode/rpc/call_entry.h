@@ -1,7 +1,7 @@
 // The one way into the NameNode's operations, whatever the protocol. Each call passes these steps:
 //
 //   1. The caller is established: its groups, whether it may act for another user, and whether it
-//      may use the protocol.
+//      may use the protocol and, in secure mode, the method.
 //   2. A call that only the active NameNode answers is held until it is clear which one that is, and
 //      refused with StandbyException if it is another. An older copy of a repeated write is refused.
 //   3. The operation runs, and its line goes to the audit log.
@@ -16,6 +16,7 @@
 
 #include <atomic>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -23,6 +24,7 @@
 #include "common/concurrent/executor.h"
 #include "common/protocol/client_protocol.h"
 #include "common/rpc/server.h"
+#include "common/rpc/service_policy.h"
 #include "common/security/group_mapping.h"
 #include "namenode/ha/repeated_calls.h"
 #include "namenode/rpc/call_table.h"
@@ -36,7 +38,7 @@ class HaRole;
 struct AuditEvent {
   bool allowed = true;
   const RpcCall& call;
-  const std::string& command;
+  std::string_view command;
   CallPaths paths;
   bool over_http = false;
 };
@@ -50,48 +52,53 @@ class CallEntry {
     const Clock* clock = nullptr;
     Executor* executor = nullptr;  // runs the calls that were held on a standby
     ProxyAuthorizer may_impersonate;
-    // Service-level authorization by CallTable::acl_key. Empty: everybody may use every protocol.
-    std::function<Status(const std::string& acl_key, const RpcCall& call)> may_use;
+    const ServicePolicy* policy = nullptr;
+    const ServerSecurity* security = nullptr;  // null without secure mode
     // It runs on the call's thread, without a lock, and must not wait. Empty: there is no audit log.
     std::function<void(const AuditEvent&)> audit;
   };
 
   explicit CallEntry(Dependencies dependencies) : deps_(std::move(dependencies)) {}
 
-  // Makes an RPC server check proxy users and hold its replies.
+  // Makes an RPC server check its callers and hold its replies.
   void Configure(RpcServerOptions* options) const;
   // Returns the table's methods, each behind the steps above.
   RpcProtocol Guard(const CallTable& table);
 
-  // ClientProtocol for a caller that has reached this process in another way than by RPC. `user` is
-  // the name that it gives, `acts_for` the one of `doas` or empty, and `host` its IP address. This and
-  // the client's calls block, for some seconds on a standby. kAuthorization when `user` may not act
-  // for the other one.
-  StatusOr<std::unique_ptr<ClientProtocol>> ClientFor(const std::string& user,
-                                                      const std::string& acts_for,
+  // ClientProtocol for a caller that has reached this process in another way than by RPC. The groups of
+  // `user` are looked up here. `acts_for` is the name in `doas` or empty, and `host` the caller's IP
+  // address. This and the client's calls block, for some seconds on a standby. kAuthorization when
+  // `user` may not act for the other one.
+  StatusOr<std::unique_ptr<ClientProtocol>> ClientFor(const User& user, const std::string& acts_for,
                                                       const std::string& host);
+  // One such call, for a method that the class ClientProtocol lacks.
+  Status CallAs(const User& user, const std::string& acts_for, const std::string& host,
+                std::string_view method, const google::protobuf::MessageLite& request,
+                google::protobuf::MessageLite* response) const;
 
   // Steps 1 and 3 for an operation that is no method of a protocol, such as fsck. `check` says whether
   // the caller has the rights to begin it. It blocks as ClientFor does.
-  StatusOr<Caller> AdmitOverHttp(const std::string& user, const std::string& host,
+  StatusOr<Caller> AdmitOverHttp(const User& user, const std::string& host, Access access,
                                  const std::string& command, const std::string& path,
                                  const std::function<Status(const Caller&)>& check) const;
 
   void Stop() { stopped_ = true; }
 
  private:
-  StatusOr<std::shared_ptr<RpcPeer>> PeerFor(const std::string& user, const std::string& acts_for,
+  StatusOr<std::shared_ptr<RpcPeer>> PeerFor(const User& user, const std::string& acts_for,
                                              const std::string& host) const;
-  RpcProtocol::Handler Audited(const CallTable::Entry& entry, RpcProtocol::Handler run) const;
+  Status CheckAccess(Access access, const RpcCall& call) const;
+  void Audit(const RpcCall& call, bool allowed) const;
+  RpcProtocol::Handler Audited(const Operation& operation, RpcProtocol::Handler run) const;
   RpcProtocol::Handler NewestCopyOnly(RpcProtocol::Handler run);
   RpcProtocol::Handler OnTheActive(const Operation& operation, RpcProtocol::Handler run) const;
-  RpcProtocol::Handler Authorized(const std::string& acl_key, RpcProtocol::Handler run) const;
   Status CallInProcess(const std::shared_ptr<const RpcPeer>& peer, std::string_view method,
                        const google::protobuf::MessageLite& request,
                        google::protobuf::MessageLite* response) const;
 
   const Dependencies deps_;
   RepeatedCalls repeated_;
+  std::map<std::string, CallTable::Entry, std::less<>> entries_;  // of all guarded methods
   std::optional<RpcProtocol> client_protocol_;
   std::string client_acl_key_;
   std::atomic<bool> stopped_{false};

@@ -15,6 +15,10 @@
 #include "common/rpc/rpc_call.h"
 #include "namenode/namesystem/namesystem_types.h"
 
+namespace tusk {
+class ServerSecurity;
+}
+
 namespace tusk::namenode {
 
 inline constexpr const char* kClientProtocolName = "org.apache.hadoop.hdfs.protocol.ClientProtocol";
@@ -56,8 +60,8 @@ class CallTable {
   };
 
   // `acl_key` names who may use the protocol, such as "security.client.protocol.acl".
-  CallTable(std::string protocol, std::string acl_key)
-      : protocol_(std::move(protocol)), acl_key_(std::move(acl_key)) {}
+  CallTable(std::string protocol, std::string acl_key, const ServerSecurity* security = nullptr)
+      : protocol_(std::move(protocol)), acl_key_(std::move(acl_key)), security_(security) {}
 
   // `run` answers when it returns.
   // `run` is Status(const Caller&, const Request&, Response*). A std::function here would cost
@@ -87,6 +91,13 @@ class CallTable {
         operation.run);
   }
 
+  // Declares who may call these methods in secure mode, once they are added.
+  void Allow(Access access, std::initializer_list<std::string_view> methods) {
+    protocol_.Allow(access, methods);
+  }
+
+  // Null without secure mode.
+  const ServerSecurity* security() const { return security_; }
   // The bare methods, which nothing guards yet.
   const RpcProtocol& protocol() const { return protocol_; }
   const std::string& acl_key() const { return acl_key_; }
@@ -120,6 +131,7 @@ class CallTable {
 
   RpcProtocol protocol_;
   std::string acl_key_;
+  const ServerSecurity* security_;
   std::map<std::string, Entry> entries_;
 };
 

@@ -4,8 +4,9 @@
 
 namespace tusk::namenode {
 
-CallTable ClientNamenodeCalls(Namesystem* namesystem, const HaRole* role) {
-  CallTable table(kClientProtocolName, "security.client.protocol.acl");
+CallTable ClientNamenodeCalls(Namesystem* namesystem, const HaRole* role,
+                              const ServerSecurity* security) {
+  CallTable table(kClientProtocolName, "security.client.protocol.acl", security);
   AddNamespaceMethods(namesystem, &table);
   AddAttributeMethods(namesystem, &table);
   AddBlockMethods(namesystem, &table);
@@ -15,6 +16,7 @@ CallTable ClientNamenodeCalls(Namesystem* namesystem, const HaRole* role) {
   AddEventMethods(namesystem, &table);
   AddWorkerMethods(namesystem, &table);
   AddRefusedMethods(&table);
+  DeclareClientAccess(&table);
   return table;
 }
 

@@ -17,8 +17,10 @@ class HaRole;
 class Namesystem;
 
 // The methods of org.apache.hadoop.hdfs.protocol.ClientProtocol. What is not in the table answers
-// RpcNoSuchMethodException. `role` null: there is no other NameNode. Both outlive the server.
-CallTable ClientNamenodeCalls(Namesystem* namesystem, const HaRole* role = nullptr);
+// RpcNoSuchMethodException. `role` null: there is no other NameNode. `security` is null without
+// secure mode. All outlive the server.
+CallTable ClientNamenodeCalls(Namesystem* namesystem, const HaRole* role = nullptr,
+                              const ServerSecurity* security = nullptr);
 
 // refreshNodes (`hdfs dfsadmin -refreshNodes`), for the superuser. `refresh` reads the lists of
 // hosts again, which may take long, and calls back from any thread.

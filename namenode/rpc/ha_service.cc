@@ -84,6 +84,9 @@ RpcProtocol HaServiceProtocol(HaRole* role, Namesystem* namesystem) {
                                            : "observers are not supported yet",
                                        Reason::kServiceFailed);
       });
+  protocol.Allow(Access::kUser, {"getServiceStatus"});
+  protocol.Allow(Access::kAdministrator, {"monitorHealth", "transitionToActive",
+                                          "transitionToStandby", "transitionToObserver"});
   return protocol;
 }
 

@@ -23,6 +23,7 @@ CallTable NamenodeProtocolCalls(const NamespaceInfo& info) {
         storage->set_ctime(static_cast<uint64_t>(info.creation_time_ms));
         return Status::Ok();
       });
+  table.Allow(Access::kUser, {"versionRequest"});
   return table;
 }
 

@@ -11,10 +11,10 @@ constexpr Duration kLimit = std::chrono::seconds(1);
 
 }  // namespace
 
-OtherNamenodes::OtherNamenodes(const std::vector<HostPort>& addresses, const std::string& user)
+OtherNamenodes::OtherNamenodes(const std::vector<HostPort>& addresses, const RpcIdentity& identity)
     : client_({.connect_timeout = kLimit, .call_timeout = kLimit}) {
   for (const HostPort& address : addresses) {
-    others_.emplace_back(&client_, address, RpcIdentity{.user = user}, kLimit);
+    others_.emplace_back(&client_, address, identity, kLimit);
   }
 }
 

@@ -15,8 +15,7 @@ namespace tusk::namenode {
 
 class OtherNamenodes {
  public:
-  // `user`: as whom to ask.
-  OtherNamenodes(const std::vector<HostPort>& addresses, const std::string& user);
+  OtherNamenodes(const std::vector<HostPort>& addresses, const RpcIdentity& identity);
 
   // Answers once, within seconds. One that does not answer counts as not active.
   void AskActive(std::function<void(bool active)> answer);

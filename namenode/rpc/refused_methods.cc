@@ -15,6 +15,7 @@ void AddRefusedMethods(CallTable* table) {
       table->Add<Any, Any>({method, CallKind::kUnchecked},
                            [text = "Tusk does not support " + what + " (" + method + ")"](
                                const Caller&, const Any&, Any*) { return Unsupported(text); });
+      table->Allow(Access::kUser, {method});
     }
   };
   refuse("erasure coding",

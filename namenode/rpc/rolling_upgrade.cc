@@ -122,6 +122,7 @@ void AddRollingUpgrade(Namesystem* namesystem, const NamespaceInfo& info,
         call.Finish(action == pb::QUERY ? steps->Query(caller, call)
                                         : steps->Finalize(caller, call));
       });
+  table->Allow(Access::kAdministrator, {"rollingUpgrade"});
 }
 
 }  // namespace tusk::namenode

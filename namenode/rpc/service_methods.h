@@ -17,6 +17,7 @@ void AddStorageMethods(Namesystem* namesystem, CallTable* table);
 void AddEventMethods(Namesystem* namesystem, CallTable* table);
 void AddWorkerMethods(Namesystem* namesystem, CallTable* table);
 void AddRefusedMethods(CallTable* table);
+void DeclareClientAccess(CallTable* table);
 
 // UnsupportedOperationException.
 inline Status Unsupported(std::string why) {

@@ -13,6 +13,7 @@
 #include "common/io/directory_mode.h"
 #include "common/metrics/registry.h"
 #include "common/rpc/server.h"
+#include "common/rpc/server_security.h"
 #include "common/security/cluster_secret.h"
 #include "common/security/group_mapping.h"
 #include "namenode/blocks/heartbeat_monitor.h"
@@ -126,6 +127,10 @@ class NamenodeServer::Parts final : public LogGate {
   Status Start() {
     started_ms_ = clock_->WallMillis();
     ASSIGN_OR_RETURN(ClusterSecret secret, ClusterSecret::Load(options_.cluster_secret_file));
+    const auto check_token = [](const TokenClaims& claims) {
+      return InvalidTokenError(claims, "is unknown");
+    };
+    ASSIGN_OR_RETURN(security_, ServerSecurity::Open(options_.configuration, check_token));
     RETURN_IF_ERROR(CheckHasNamespace(options_));
     ASSIGN_OR_RETURN(storage_, StorageDir::Open(Env::Posix(), options_.name_dir));
     SetDirectoryMode(options_.name_dir, options_.name_dir_mode);
@@ -331,7 +336,10 @@ class NamenodeServer::Parts final : public LogGate {
     for (const Nameservice::Namenode& other : options_.nameservice.others) {
       others.push_back(other.rpc);
     }
-    others_ = std::make_unique<OtherNamenodes>(others, options_.namesystem.fs_owner);
+    const RpcIdentity identity = security_ != nullptr
+                                     ? security_->identity()
+                                     : RpcIdentity{.user = options_.namesystem.fs_owner};
+    others_ = std::make_unique<OtherNamenodes>(others, identity);
     role_ = std::make_unique<HaRole>(HaRole::Dependencies{
         .journal = journal_.get(),
         .namesystem = namesystem_.get(),
@@ -392,10 +400,12 @@ class NamenodeServer::Parts final : public LogGate {
                                                        .gate = gate_.get(),
                                                        .groups = &groups_,
                                                        .clock = clock_,
-                                                       .executor = &slow_}));
+                                                       .executor = &slow_,
+                                                       .security = security_.get()}));
     calls_->Configure(&options);
     rpc_ = std::make_unique<RpcServer>(std::move(options), &groups_, &slow_);
-    CallTable client_calls = ClientNamenodeCalls(namesystem_.get(), role_in_pair());
+    CallTable client_calls =
+        ClientNamenodeCalls(namesystem_.get(), role_in_pair(), security_.get());
     AddRefreshNodes(
         namesystem_.get(),
         [this](std::function<void(Status)> done) { link_->RefreshHosts(std::move(done)); },
@@ -409,8 +419,8 @@ class NamenodeServer::Parts final : public LogGate {
       rpc_->Add(calls_->Guard(table));
     }
     rpc_->Add(calls_->Guard(UserMappingsCalls(&groups_)));
-    rpc_->Add(administration_->Authorized("security.ha.service.protocol.acl",
-                                          HaServiceProtocol(role_in_pair(), namesystem_.get())));
+    rpc_->Add(administration_->policy().Authorized(
+        "security.ha.service.protocol.acl", HaServiceProtocol(role_in_pair(), namesystem_.get())));
     rpc_->Add(calls_->Guard(NamenodeProtocolCalls(storage_->info())));
     return rpc_->Start();
   }
@@ -445,6 +455,7 @@ class NamenodeServer::Parts final : public LogGate {
                             .datanodes = &datanodes_,
                             .rpc = rpc_.get(),
                             .calls = calls_.get(),
+                            .security = security_.get(),
                             .role = role_in_pair(),
                             .health = health_.get(),
                             .namespace_info = storage_->info(),
@@ -463,7 +474,8 @@ class NamenodeServer::Parts final : public LogGate {
   const bool took_image_;
   const Administration::Reload reload_;
   std::unique_ptr<Administration> administration_;  // It outlives the threads that answer calls.
-  std::unique_ptr<Reconfigurer> reconfigurer_;      // So does this.
+  std::unique_ptr<Reconfigurer> reconfigurer_;      // So do these two.
+  std::shared_ptr<ServerSecurity> security_;        // null without secure mode
   const Clock* const clock_ = Clock::Real();
   Origin origin_ = Origin::kSame;  // of the name directory, until the first turn
   Status first_step_;              // how a single NameNode has fared at becoming active

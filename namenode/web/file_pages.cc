@@ -44,7 +44,7 @@ struct Visit {
            "?op=OPEN&user.name=" + PercentEncode(user);
   }
   StatusOr<std::unique_ptr<ClientProtocol>> ClientAs(const std::string& name) const {
-    return view.calls->ClientFor(name, "", request.peer.host());
+    return view.calls->ClientFor({.name = name}, "", request.peer.host());
   }
 };
 

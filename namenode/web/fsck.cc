@@ -165,9 +165,9 @@ class Fsck {
           "The NameNode changes no file for a GET request: use Tusk's `hdfs fsck -" +
           request_.change + "`"));
     }
-    const StatusOr<Caller> caller =
-        view_.calls->AdmitOverHttp(request_.user, request_.peer, "fsck", request_.path,
-                                   [this](const Caller& asking) { return CheckRights(asking); });
+    const StatusOr<Caller> caller = view_.calls->AdmitOverHttp(
+        {.name = request_.user}, request_.peer, Access::kOwner, "fsck", request_.path,
+        [this](const Caller& asking) { return CheckRights(asking); });
     if (!caller.ok() && request_.list_corrupt) {
       finished_ = true;  // Hadoop's client would list any line before this one as a corrupt block.
       return caller.status().message() + "\n";

@@ -51,8 +51,9 @@ HttpResponse SendImage(const NamenodeView& view, const HttpRequest& request) {
   }
   // Hadoop's client and earlier releases name no user. Without authentication a name proves nothing.
   const std::string user(request.HasQuery("user.name") ? request.Query("user.name") : "dr.who");
-  const auto admitted = view.calls->AdmitOverHttp(user, request.peer.host(), "fetchImage", "/",
-                                                  [](const Caller&) { return Status::Ok(); });
+  const auto admitted =
+      view.calls->AdmitOverHttp({.name = user}, request.peer.host(), Access::kAdministrator,
+                                "fetchImage", "/", [](const Caller&) { return Status::Ok(); });
   if (!admitted.ok()) return HttpResponse::Error(admitted.status());
   const StatusOr<NamespaceBackup> backup = MakeBackup(view);
   if (!backup.ok()) return HttpResponse::Error(backup.status());

@@ -9,7 +9,8 @@
 
 namespace tusk {
 class RpcServer;
-}
+class ServerSecurity;
+}  // namespace tusk
 
 namespace tusk::namenode {
 
@@ -27,6 +28,7 @@ struct NamenodeView {
   DatanodeManager* datanodes = nullptr;
   const RpcServer* rpc = nullptr;
   CallEntry* calls = nullptr;
+  ServerSecurity* security = nullptr;     // null without secure mode
   const HaRole* role = nullptr;           // null: there is no other NameNode
   const HealthMonitor* health = nullptr;  // null: there are no JournalNodes and no other NameNode
   NamespaceInfo namespace_info;

@@ -490,8 +490,9 @@ Reply Run(const NamenodeView& view, const WebOptions& options, const webhdfs::Re
     return UnimplementedError(request.op + " is not supported: Tusk has no " + row->lacks,
                               Reason::kUnsupportedOperation);
   }
-  ASSIGN_OR_RETURN(std::unique_ptr<ClientProtocol> namenode,
-                   view.calls->ClientFor(request.user, request.doas, request.http->peer.host()));
+  ASSIGN_OR_RETURN(
+      std::unique_ptr<ClientProtocol> namenode,
+      view.calls->ClientFor({.name = request.user}, request.doas, request.http->peer.host()));
   return row->run({request, request.path, std::move(namenode), view, options});
 }
 

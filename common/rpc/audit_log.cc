@@ -1,4 +1,4 @@
-#include "namenode/rpc/audit_log.h"
+#include "common/rpc/audit_log.h"
 
 #include <spdlog/logger.h>
 #include <spdlog/sinks/rotating_file_sink.h>
@@ -8,7 +8,7 @@
 
 #include "common/base/log.h"
 
-namespace tusk::namenode {
+namespace tusk {
 namespace {
 
 constexpr size_t kMostWaitingAuditBytes = 32 << 20;
@@ -16,7 +16,25 @@ constexpr size_t kAuditFileBytes = 256 << 20;
 constexpr size_t kOldAuditFiles = 20;
 constexpr size_t kLongestAuditField = 32 << 10;
 
-// Nothing that a caller says can begin a field or a line. Letters beyond ASCII stay as they are.
+// "2026-11-21 12:00:00,123", local time.
+std::string AuditTime(int64_t millis) {
+  const time_t seconds = millis / 1000;
+  tm parts{};
+  localtime_r(&seconds, &parts);
+  return fmt::format("{}-{:02}-{:02} {:02}:{:02}:{:02},{:03}", parts.tm_year + 1900,
+                     parts.tm_mon + 1, parts.tm_mday, parts.tm_hour, parts.tm_min, parts.tm_sec,
+                     millis % 1000);
+}
+
+}  // namespace
+
+std::string UgiText(const User& user) {
+  const char* const method =
+      user.method == AuthMethod::kSimple ? " (auth:SIMPLE)" : " (auth:TOKEN)";
+  if (user.real_name.empty()) return user.name + method;
+  return user.name + " (auth:PROXY) via " + user.real_name + method;
+}
+
 std::string AuditField(std::string_view text) {
   if (text.empty()) return "null";
   std::string field;
@@ -34,30 +52,14 @@ std::string AuditField(std::string_view text) {
   return field;
 }
 
-// "2026-11-21 12:00:00,123", local time.
-std::string AuditTime(int64_t millis) {
-  const time_t seconds = millis / 1000;
-  tm parts{};
-  localtime_r(&seconds, &parts);
-  return fmt::format("{}-{:02}-{:02} {:02}:{:02}:{:02},{:03}", parts.tm_year + 1900,
-                     parts.tm_mon + 1, parts.tm_mday, parts.tm_hour, parts.tm_min, parts.tm_sec,
-                     millis % 1000);
-}
-
-}  // namespace
-
-std::string UgiText(const User& user) {
-  if (user.real_name.empty()) return user.name + " (auth:SIMPLE)";
-  return user.name + " (auth:PROXY) via " + user.real_name + " (auth:SIMPLE)";
-}
-
-StatusOr<std::unique_ptr<AuditLog>> AuditLog::Open(const std::string& path, bool caller_context,
+StatusOr<std::unique_ptr<AuditLog>> AuditLog::Open(const std::string& path,
+                                                   const std::string& logger_name,
                                                    const Clock* clock) {
   std::shared_ptr<spdlog::logger> file;
   try {  // The library reports by exception.
     file = std::make_shared<spdlog::logger>(
-        "audit", std::make_shared<spdlog::sinks::rotating_file_sink_st>(path, kAuditFileBytes,
-                                                                        kOldAuditFiles));
+        logger_name, std::make_shared<spdlog::sinks::rotating_file_sink_st>(path, kAuditFileBytes,
+                                                                            kOldAuditFiles));
   } catch (const spdlog::spdlog_ex& error) {
     return UnavailableError("cannot open the audit log " + path + ": " + error.what());
   }
@@ -65,30 +67,19 @@ StatusOr<std::unique_ptr<AuditLog>> AuditLog::Open(const std::string& path, bool
   file->flush_on(spdlog::level::info);
   file->set_error_handler(
       [](const std::string& why) { LOG_WARN("lines of the audit log are lost: {}", why); });
-  return std::make_unique<AuditLog>(std::move(file), caller_context, clock);
+  return std::make_unique<AuditLog>(std::move(file), clock);
 }
 
-AuditLog::AuditLog(std::shared_ptr<spdlog::logger> file, bool caller_context, const Clock* clock)
-    : file_(std::move(file)),
-      caller_context_(caller_context),
-      clock_(clock),
-      writer_("nn-audit", 1) {}
+AuditLog::AuditLog(std::shared_ptr<spdlog::logger> file, const Clock* clock)
+    : file_(std::move(file)), clock_(clock), writer_("audit", 1) {}
 
 AuditLog::~AuditLog() {
   writer_.Stop();
 }
 
-void AuditLog::Add(const AuditEvent& event, const std::string& mode) {
-  std::string line = fmt::format(
-      "{} INFO FSNamesystem.audit: allowed={}\tugi={}\tip=/{}\tcmd={}\tsrc={}\tdst={}\tperm={}\t"
-      "proto={}",
-      AuditTime(clock_->WallMillis()), event.allowed, AuditField(UgiText(event.call.user())),
-      event.call.peer().host, event.command, AuditField(event.paths.source),
-      AuditField(event.paths.target), AuditField(mode), event.over_http ? "webhdfs" : "rpc");
-  if (const std::string& context = event.call.header().caller_context;
-      caller_context_ && !context.empty()) {
-    line += "\tcallerContext=" + AuditField(context);
-  }
+void AuditLog::Add(std::string_view message) {
+  const std::string line =
+      fmt::format("{} INFO {}: {}", AuditTime(clock_->WallMillis()), file_->name(), message);
   bool first = false;
   {
     MutexLock lock(mu_);
@@ -114,4 +105,4 @@ void AuditLog::WriteWaiting() {
   if (lost > 0) LOG_WARN("the disk of the audit log is too slow, lines are lost lines={}", lost);
 }
 
-}  // namespace tusk::namenode
+}  // namespace tusk
