@@ -108,9 +108,10 @@ StatusOr<ReadChecksumInfo> Request(const ClientContext& context, DatanodeConnect
                                                Deadline::After(context.options.socket_timeout)));
   ASSIGN_OR_RETURN(const BlockOpResponse answer, ReadBlockOpResponse(connection->input()));
   if (answer.status != TransferStatus::kSuccess) {
-    return UnavailableError(
-        datanode.id.XferAddr() + " refused " + BlockName(range.block) + ": " +
-        (answer.message.empty() ? std::string(TransferStatusName(answer.status)) : answer.message));
+    return RefusalError(answer.status,
+                        datanode.id.XferAddr() + " refused " + BlockName(range.block) + ": " +
+                            (answer.message.empty() ? std::string(TransferStatusName(answer.status))
+                                                    : answer.message));
   }
   if (!answer.read_info) {
     return UnavailableError(datanode.id.XferAddr() + " did not say which checksums it sends");
@@ -146,7 +147,9 @@ StatusOr<std::unique_ptr<BlockReader>> OpenRemoteReader(
     }
     // A kept-alive connection may have been closed while it idled: that says nothing of the
     // replica.
-    if (!connection->reused) return info.status();
+    if (!connection->reused || info.status().reason() == Reason::kInvalidBlockToken) {
+      return info.status();
+    }
   }
 }
 

@@ -4,7 +4,7 @@
 // Threads: one caller.
 // Fails:   kDataLoss for a checksum that does not match: the replica is corrupt. kUnavailable and
 //          kDeadlineExceeded for a DataNode that is gone or refuses; another replica may do. After
-//          an error the reader is of no more use.
+//          an error the reader is of no more use. kInvalidBlockToken when the token has expired.
 #pragma once
 
 #include <memory>

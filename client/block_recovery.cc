@@ -266,7 +266,7 @@ Status BlockWriter::JoinReplacement(const LocatedBlock& with_new_node,
       TransferReplica(*context_, block(), with_new_node.token, source, locations[added],
                       with_new_node.storage_types[added], with_new_node.storage_ids[added]);
   if (!copied.ok()) {
-    excluded->push_back(locations[added]);
+    if (copied.reason() != Reason::kInvalidBlockToken) excluded->push_back(locations[added]);
     return copied;
   }
   MutexLock lock(mu_);
@@ -286,7 +286,7 @@ bool BlockWriter::SetUpAgain(Status* error) {
     return false;
   }
   token_ = updated->token;
-  const bool first_append = stage_ == PipelineStage::kSetupAppend && failed_nodes_.empty();
+  const bool first_append = stage_ == PipelineStage::kSetupAppend && recoveries_ == 0;
   PipelineSetup setup;
   setup.block = old_block;
   setup.token = token_;

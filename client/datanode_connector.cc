@@ -2,8 +2,9 @@
 
 #include <algorithm>
 
+#include "common/base/web_url.h"
+#include "common/datatransfer/handshake.h"
 #include "common/rpc/client.h"
-#include "common/rpc/client_protocol_stub.h"
 
 namespace tusk::client {
 namespace {
@@ -13,13 +14,34 @@ constexpr Duration kIdleLife = std::chrono::seconds(3);
 
 class RealDatanodeConnector final : public DatanodeConnector {
  public:
-  RealDatanodeConnector(const ClientOptions& options, RpcClient* rpc)
+  RealDatanodeConnector(const ClientOptions& options, RpcClient* rpc, RpcTransport namenode)
       : use_hostname_(options.use_datanode_hostname),
         local_address_(options.local_address),
-        identity_{options.user, "", std::nullopt},
-        rpc_(rpc) {}
+        user_(options.user),
+        secure_(options.login != nullptr),
+        rpc_(rpc),
+        namenode_(std::move(namenode)) {}
 
   StatusOr<Socket> Dial(const DatanodeId& datanode, Duration timeout) override {
+    if (!secure_ || !EncryptsTraffic()) return DialPlain(datanode, timeout);
+    if (const std::optional<DataEncryptionKey> key = CachedKey()) {
+      StatusOr<Socket> socket = DialEncrypted(datanode, *key, timeout);
+      if (socket.ok() || socket.status().reason() != Reason::kInvalidBlockToken) return socket;
+    }
+    ASSIGN_OR_RETURN(const DataEncryptionKey key, FetchKey());
+    return DialEncrypted(datanode, key, timeout);
+  }
+
+  StatusOr<int64_t> VisibleLength(const DatanodeId& datanode, const ExtendedBlock& block,
+                                  const Token& token) override {
+    RpcIdentity identity{.user = user_};
+    if (secure_) identity.token = token;
+    return MakeClientDatanodeStub(rpc_, {HostOf(datanode), datanode.ipc_port}, identity)
+        ->GetReplicaVisibleLength(block);
+  }
+
+ private:
+  StatusOr<Socket> DialPlain(const DatanodeId& datanode, Duration timeout) const {
     ConnectOptions connect;
     connect.timeout = timeout;
     connect.source_address = local_address_;
@@ -29,27 +51,51 @@ class RealDatanodeConnector final : public DatanodeConnector {
     return socket;
   }
 
-  StatusOr<int64_t> VisibleLength(const DatanodeId& datanode, const ExtendedBlock& block) override {
-    return MakeClientDatanodeStub(rpc_, {HostOf(datanode), datanode.ipc_port}, identity_)
-        ->GetReplicaVisibleLength(block);
+  StatusOr<Socket> DialEncrypted(const DatanodeId& datanode, const DataEncryptionKey& key,
+                                 Duration timeout) const {
+    ASSIGN_OR_RETURN(Socket socket, DialPlain(datanode, timeout));
+    RETURN_IF_ERROR(StartDataEncryption(&socket, key, Deadline::After(timeout)));
+    return socket;
   }
 
- private:
+  std::optional<DataEncryptionKey> CachedKey() EXCLUDES(mu_) {
+    MutexLock lock(mu_);
+    if (Clock::Real()->WallMillis() >= key_.replace_at_ms) return std::nullopt;
+    return key_;
+  }
+
+  StatusOr<DataEncryptionKey> FetchKey() EXCLUDES(mu_) {
+    ASSIGN_OR_RETURN(DataEncryptionKey key, GetDataEncryptionKey(namenode_));
+    MutexLock lock(mu_);
+    key_ = key;
+    return key;
+  }
+
   const std::string& HostOf(const DatanodeId& datanode) const {
     return use_hostname_ ? datanode.host_name : datanode.ip_addr;
   }
 
   const bool use_hostname_;
   const std::string local_address_;
-  const RpcIdentity identity_;
+  const std::string user_;
+  const bool secure_;
   RpcClient* const rpc_;
+  const RpcTransport namenode_;
+
+  Mutex mu_;
+  DataEncryptionKey key_ GUARDED_BY(mu_);
 };
 
 }  // namespace
 
 std::unique_ptr<DatanodeConnector> MakeDatanodeConnector(const ClientOptions& options,
-                                                         RpcClient* rpc) {
-  return std::make_unique<RealDatanodeConnector>(options, rpc);
+                                                         RpcClient* rpc, RpcTransport namenode) {
+  return std::make_unique<RealDatanodeConnector>(options, rpc, std::move(namenode));
+}
+
+Status RefusalError(TransferStatus answer, std::string message) {
+  if (answer != TransferStatus::kErrorAccessToken) return UnavailableError(std::move(message));
+  return UnauthenticatedError(std::move(message), Reason::kInvalidBlockToken);
 }
 
 std::unique_ptr<DatanodeConnection> ConnectionCache::Take(const std::string& xfer_address) {

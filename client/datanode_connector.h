@@ -16,10 +16,7 @@
 #include "common/net/socket.h"
 #include "common/protocol/block.h"
 #include "common/protocol/datanode_info.h"
-
-namespace tusk {
-class RpcClient;
-}
+#include "common/rpc/client_protocol_stub.h"
 
 namespace tusk::client {
 
@@ -54,13 +51,16 @@ class DatanodeConnector {
 
   // A new connection. The error names the DataNode.
   virtual StatusOr<Socket> Dial(const DatanodeId& datanode, Duration timeout) = 0;
-  virtual StatusOr<int64_t> VisibleLength(const DatanodeId& datanode,
-                                          const ExtendedBlock& block) = 0;
+  virtual StatusOr<int64_t> VisibleLength(const DatanodeId& datanode, const ExtendedBlock& block,
+                                          const Token& token) = 0;
 };
 
-// The real one. Threads: thread-safe.
+// The real one, which asks `namenode` for encryption keys. Threads: thread-safe.
 std::unique_ptr<DatanodeConnector> MakeDatanodeConnector(const ClientOptions& options,
-                                                         RpcClient* rpc);
+                                                         RpcClient* rpc, RpcTransport namenode);
+
+// The error for an answer other than SUCCESS. It is kInvalidBlockToken if a new token may help.
+Status RefusalError(TransferStatus answer, std::string message);
 
 // Connections on which an operation has ended well, for the next one: at most 32, each for 3 s (a
 // DataNode closes them after 4). The address of a unix socket is its path.

@@ -87,8 +87,9 @@ std::shared_ptr<DfsClient> DfsClient::Make(ClientOptions options) {
   service.identity = context->options.identity();
   service.retry = context->options.retry;
   service.server_name = "NameNode";
-  context->namenode = MakeClientProtocolStub(context->rpc.get(), std::move(service));
-  context->datanodes = MakeDatanodeConnector(context->options, context->rpc.get());
+  const RpcTransport transport = MakeNameNodeTransport(context->rpc.get(), std::move(service));
+  context->namenode = MakeClientProtocolStub(transport);
+  context->datanodes = MakeDatanodeConnector(context->options, context->rpc.get(), transport);
   return std::make_shared<DfsClient>(std::move(context));
 }
 

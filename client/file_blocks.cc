@@ -31,7 +31,7 @@ StatusOr<int64_t> FileBlocks::VisibleLength(const LocatedBlock& last) {
   Status error;
   bool all_missing = true;
   for (const DatanodeInfo& node : last.locations) {
-    StatusOr<int64_t> length = context_->datanodes->VisibleLength(node.id, last.block);
+    StatusOr<int64_t> length = context_->datanodes->VisibleLength(node.id, last.block, last.token);
     if (length.ok()) return length;
     if (length.status().reason() != Reason::kReplicaNotFound) {
       all_missing = false;

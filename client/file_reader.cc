@@ -91,25 +91,17 @@ StatusOr<std::vector<std::string>> HdfsFileReader::ReplicaHosts(int64_t offset) 
 StatusOr<HdfsFileReader::Source> HdfsFileReader::OpenSource(int64_t offset, int64_t length,
                                                             int* failures) {
   ASSIGN_OR_RETURN(LocatedBlock block, blocks_->Locate(offset));
+  bool token_is_new = false;
   for (;;) {
-    BlockRange range;
-    range.block = block.block;
-    range.token = block.token;
-    range.offset = offset - block.offset;
-    range.length = std::min(length, block.block.block.num_bytes - range.offset);
-    range.verify_checksums = options_.verify_checksums;
-    std::set<std::string> dead;
-    {
-      MutexLock lock(mu_);
-      dead = dead_;
-    }
-    for (size_t location : ReplicaOrder(block, context_->own_host, dead)) {
-      StatusOr<std::unique_ptr<BlockReader>> reader = OpenReplica(block, location, range);
-      if (reader.ok()) return Source{std::move(block), location, std::move(reader).value()};
-      NoteBad(block, location, reader.status());
+    StatusOr<Source> source = OpenAnyReplica(block, offset, length, token_is_new);
+    if (source.ok()) return source;
+    token_is_new = true;
+    if (source.status().reason() == Reason::kInvalidBlockToken) {
+      ASSIGN_OR_RETURN(block, blocks_->Refresh(offset));
+      continue;
     }
     // Nobody has it. The first time the locations may just be old; later, somebody may come back.
-    if (++*failures > context_->options.max_block_acquire_failures) return NoReplicaLeft(block);
+    if (++*failures > context_->options.max_block_acquire_failures) return source;
     if (*failures > 1) {
       const Duration window = context_->options.block_acquire_delay * (*failures - 1);
       std::this_thread::sleep_for(std::chrono::nanoseconds(
@@ -123,6 +115,31 @@ StatusOr<HdfsFileReader::Source> HdfsFileReader::OpenSource(int64_t offset, int6
       if (id == block.block.block.id) dead_.insert(address);
     }
   }
+}
+
+StatusOr<HdfsFileReader::Source> HdfsFileReader::OpenAnyReplica(const LocatedBlock& block,
+                                                                int64_t offset, int64_t length,
+                                                                bool token_is_new) {
+  BlockRange range;
+  range.block = block.block;
+  range.token = block.token;
+  range.offset = offset - block.offset;
+  range.length = std::min(length, block.block.block.num_bytes - range.offset);
+  range.verify_checksums = options_.verify_checksums;
+  std::set<std::string> dead;
+  {
+    MutexLock lock(mu_);
+    dead = dead_;
+  }
+  for (size_t location : ReplicaOrder(block, context_->own_host, dead)) {
+    StatusOr<std::unique_ptr<BlockReader>> reader = OpenReplica(block, location, range);
+    if (reader.ok()) return Source{block, location, std::move(reader).value()};
+    if (!token_is_new && reader.status().reason() == Reason::kInvalidBlockToken) {
+      return reader.status();
+    }
+    NoteBad(block, location, reader.status());
+  }
+  return NoReplicaLeft(block);
 }
 
 StatusOr<std::unique_ptr<BlockReader>> HdfsFileReader::OpenReplica(const LocatedBlock& block,

@@ -58,6 +58,9 @@ class HdfsFileReader final : public FileReader {
   // A reader of up to `length` bytes from `offset` of the file on, from the first replica that
   // opens. Waits and asks the NameNode again before it gives up with kDataLoss.
   StatusOr<Source> OpenSource(int64_t offset, int64_t length, int* failures);
+  // Tries each replica once. A DataNode that refuses an old token is not to blame: kInvalidBlockToken.
+  StatusOr<Source> OpenAnyReplica(const LocatedBlock& block, int64_t offset, int64_t length,
+                                  bool token_is_new) EXCLUDES(mu_);
   StatusOr<std::unique_ptr<BlockReader>> OpenReplica(const LocatedBlock& block, size_t location,
                                                      const BlockRange& range);
   StatusOr<std::shared_ptr<const LocalReplica>> DescriptorsOf(const LocatedBlock& block,

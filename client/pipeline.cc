@@ -49,6 +49,11 @@ int IndexOfAddress(const PipelineNodes& nodes, const std::string& xfer_address) 
 std::optional<PipelineFailure> RefusalIn(const BlockOpResponse& answer,
                                          const PipelineNodes& nodes) {
   if (answer.status == TransferStatus::kSuccess) return std::nullopt;
+  if (answer.status == TransferStatus::kErrorAccessToken) {
+    // No node is to blame, and the next attempt has a new token.
+    return PipelineFailure{RefusalError(
+        answer.status, "pipeline " + nodes.ToString() + " refused the token: " + answer.message)};
+  }
   const std::string bad_link = answer.first_bad_link.value_or("");
   return PipelineFailure{UnavailableError("pipeline " + nodes.ToString() + " was refused with " +
                                           std::string(TransferStatusName(answer.status)) +
@@ -212,8 +217,9 @@ Status TransferReplica(const ClientContext& context, const ExtendedBlock& block,
   RETURN_IF_ERROR(connection.socket().SendAll(EncodeOp(request), Deadline::After(timeout)));
   ASSIGN_OR_RETURN(const BlockOpResponse answer, ReadBlockOpResponse(connection.input()));
   if (answer.status == TransferStatus::kSuccess) return Status::Ok();
-  return UnavailableError("copy of " + BlockName(block) + " from " + source.id.XferAddr() + " to " +
-                          target.id.XferAddr() + " failed: " + answer.message);
+  return RefusalError(answer.status, "copy of " + BlockName(block) + " from " +
+                                         source.id.XferAddr() + " to " + target.id.XferAddr() +
+                                         " failed: " + answer.message);
 }
 
 }  // namespace tusk::client

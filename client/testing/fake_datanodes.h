@@ -83,7 +83,8 @@ class FakeDatanodes final : public DatanodeConnector {
         {std::move(served), std::thread([this, raw, ip = datanode.ip_addr] { Serve(raw, ip); })});
     return std::move(pair.first);
   }
-  StatusOr<int64_t> VisibleLength(const DatanodeId& datanode, const ExtendedBlock& block) override {
+  StatusOr<int64_t> VisibleLength(const DatanodeId& datanode, const ExtendedBlock& block,
+                                  const Token&) override {
     MutexLock lock(mu_);
     const auto it = replicas_.find({datanode.ip_addr, block.block.id});
     if (it == replicas_.end()) return NotFoundError("no replica", Reason::kReplicaNotFound);

@@ -32,6 +32,12 @@ inline constexpr DurationKey kKeyRollInterval{.name = "tusk.security.key.roll-in
                                               .fallback = std::chrono::hours(24),
                                               .min = std::chrono::minutes(1),
                                               .doc = "How long one key signs new tokens."};
+inline constexpr DurationKey kBlockTokenLifetime{
+    .name = "dfs.block.access.token.lifetime",
+    .fallback = std::chrono::hours(10),
+    .min = std::chrono::seconds(1),
+    .unit = TimeUnit::kMinutes,
+    .doc = "How long block tokens and data encryption keys last. They cannot be revoked."};
 inline constexpr DurationKey kRevocationPollInterval{
     .name = "tusk.security.revocation.poll-interval",
     .fallback = std::chrono::seconds(5),
@@ -55,17 +61,9 @@ inline constexpr StringKey kTlsAuthority{
     .doc = "The text of that file, which takes its place. Jobs get it in their configuration."};
 
 inline constexpr KeyRef kSecurityKeys[] = {
-    &kSecureMode,
-    &kEncryption,
-    &kTokenFile,
-    &kUnixLogin,
-    &kTrustAllUsers,
-    &kKeyRollInterval,
-    &kRevocationPollInterval,
-    &kTlsCertificateFile,
-    &kTlsKeyFile,
-    &kTlsAuthorityFile,
-    &kTlsAuthority,
+    &kSecureMode,         &kEncryption,      &kTokenFile,          &kUnixLogin,
+    &kTrustAllUsers,      &kKeyRollInterval, &kBlockTokenLifetime, &kRevocationPollInterval,
+    &kTlsCertificateFile, &kTlsKeyFile,      &kTlsAuthorityFile,   &kTlsAuthority,
 };
 
 }  // namespace tusk::keys

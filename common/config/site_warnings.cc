@@ -18,17 +18,17 @@ struct UnreadKey {
   std::string_view instead;   // what holds here
 };
 constexpr UnreadKey kUnread[] = {
-    {"dfs.block.access.token.enable", "false", "whoever reaches a DataNode may read its blocks"},
+    {"dfs.block.access.token.enable", "false", "tusk.security.enabled turns block tokens on"},
     {"dfs.block.replicator.classname",
      "org.apache.hadoop.hdfs.server.blockmanagement.BlockPlacementPolicyDefault",
      "replicas are placed as by Hadoop's default policy"},
     {"dfs.blockreport.intervalMsec", "21600000",
      "DataNodes report each change, and send a full report on request"},
     {"dfs.cluster.administrators", "", "only the superuser and its group administer"},
-    {"dfs.data.transfer.protection", "", "block data is neither signed nor encrypted"},
+    {"dfs.data.transfer.protection", "", "tusk.security.encryption encrypts block data"},
     {"dfs.datanode.du.reserved.pct", "0", "dfs.datanode.du.reserved says in bytes what stays free"},
     {"dfs.datanode.max.locked.memory", "0", "no replica is kept in locked memory"},
-    {"dfs.encrypt.data.transfer", "false", "block data is not encrypted"},
+    {"dfs.encrypt.data.transfer", "false", "tusk.security.encryption encrypts block data"},
     {"dfs.ha.automatic-failover.enabled", "false",
      "a standby takes over by itself, without ZooKeeper. Remove it, or Hadoop's own haadmin "
      "refuses "

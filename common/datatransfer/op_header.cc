@@ -247,8 +247,8 @@ StatusOr<DataTransferOp> DecodeOpPrefix(std::string_view prefix) {
   if (!in.ok()) return InvalidArgumentError("operation cut short");
   if (version == 0xDEAD) {
     return InvalidArgumentError(
-        "the client starts an encrypted transfer (dfs.encrypt.data.transfer is set on its side): "
-        "not supported yet");
+        "the client starts an encrypted transfer: set tusk.security.encryption on all machines "
+        "alike");
   }
   if (version != kDataTransferVersion) {
     return InvalidArgumentError("version " + std::to_string(version) +

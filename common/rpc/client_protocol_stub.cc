@@ -4,6 +4,7 @@
 
 #include "common/rpc/convert_hdfs.h"
 #include "common/rpc/ha_service_stub.h"
+#include "common/security/block_token.h"
 #include "proto/hadoop/acl.pb.h"
 #include "proto/hadoop/client_datanode.pb.h"
 #include "proto/hadoop/client_namenode_admin.pb.h"
@@ -609,6 +610,10 @@ class ClientDatanodeStub final : public ClientDatanodeProtocol {
 
 std::unique_ptr<ClientProtocol> MakeClientProtocolStub(RpcClient* client,
                                                        RpcServiceOptions options) {
+  return MakeClientProtocolStub(MakeNameNodeTransport(client, std::move(options)));
+}
+
+RpcTransport MakeNameNodeTransport(RpcClient* client, RpcServiceOptions options) {
   options.protocol = kClientProtocol;
   options.is_active = [client, identity = options.identity](const HostPort& server,
                                                             std::function<void(bool)> answer) {
@@ -617,12 +622,27 @@ std::unique_ptr<ClientProtocol> MakeClientProtocolStub(RpcClient* client,
           answer(status.ok() && status->state == HaServiceState::kActive);
         });
   };
-  return MakeClientProtocolStub(
-      [service = std::make_shared<RpcService>(client, std::move(options))](
-          std::string_view method, RpcRetry kind, const google::protobuf::MessageLite& request,
-          google::protobuf::MessageLite* response) {
-        return service->Call(method, kind, request, response);
-      });
+  return [service = std::make_shared<RpcService>(client, std::move(options))](
+             std::string_view method, RpcRetry kind, const google::protobuf::MessageLite& request,
+             google::protobuf::MessageLite* response) {
+    return service->Call(method, kind, request, response);
+  };
+}
+
+StatusOr<DataEncryptionKey> GetDataEncryptionKey(const RpcTransport& namenode) {
+  const hdfs::GetDataEncryptionKeyRequestProto request;
+  hdfs::GetDataEncryptionKeyResponseProto response;
+  RETURN_IF_ERROR(namenode("getDataEncryptionKey", RpcRetry::kIdempotent, request, &response));
+  if (!response.has_dataencryptionkey()) {
+    return FailedPreconditionError(
+        "the NameNode has no encryption keys: set tusk.security.encryption on all machines alike");
+  }
+  const hdfs::DataEncryptionKeyProto& key = response.dataencryptionkey();
+  return DataEncryptionKey{.key_id = static_cast<int32_t>(key.keyid()),
+                           .pool_id = key.blockpoolid(),
+                           .nonce = key.nonce(),
+                           .password = key.encryptionkey(),
+                           .replace_at_ms = static_cast<int64_t>(key.expirydate())};
 }
 
 std::unique_ptr<ClientProtocol> MakeClientProtocolStub(RpcTransport transport) {

@@ -26,6 +26,11 @@ using RpcTransport = std::function<Status(std::string_view method, RpcRetry kind
                                           const google::protobuf::MessageLite& request,
                                           google::protobuf::MessageLite* response)>;
 std::unique_ptr<ClientProtocol> MakeClientProtocolStub(RpcTransport transport);
+// The way over the network. `options.protocol` is set here.
+RpcTransport MakeNameNodeTransport(RpcClient* client, RpcServiceOptions options);
+
+struct DataEncryptionKey;
+StatusOr<DataEncryptionKey> GetDataEncryptionKey(const RpcTransport& namenode);
 
 std::unique_ptr<ClientDatanodeProtocol> MakeClientDatanodeStub(RpcClient* client,
                                                                const RpcAddress& datanode,

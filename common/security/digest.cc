@@ -1,10 +1,13 @@
 #include "common/security/digest.h"
 
+#include <openssl/core_names.h>
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
-#include <openssl/hmac.h>
+
+#include <vector>
 
 #include "common/base/check.h"
+#include "common/concurrent/mutex.h"
 
 namespace tusk {
 namespace {
@@ -19,15 +22,54 @@ std::string Hash(const EVP_MD* algorithm, std::string_view data) {
   return std::string(reinterpret_cast<const char*>(out), size);
 }
 
-std::string Hmac(const EVP_MD* algorithm, std::string_view key, std::string_view data) {
-  unsigned char out[EVP_MAX_MD_SIZE];
-  unsigned int size = 0;
-  CHECK(HMAC(algorithm, key.data(), static_cast<int>(key.size()),
-             reinterpret_cast<const unsigned char*>(data.data()), data.size(), out,
-             &size) != nullptr)
-      << "the machine's OpenSSL policy forbids this digest";
-  return std::string(reinterpret_cast<const char*>(out), size);
-}
+// Reuses OpenSSL's contexts, since making one costs twice as much as signing a token with it.
+// Instances are never destroyed, because threads may still sign while the process exits.
+class Hmac {
+ public:
+  explicit Hmac(std::string digest) : digest_(std::move(digest)) {}
+
+  std::string Sign(std::string_view key, std::string_view data) EXCLUDES(mu_) {
+    if (key.empty()) key = "";  // A null pointer would select the previous key.
+    EVP_MAC_CTX* const context = Acquire();
+    unsigned char out[EVP_MAX_MD_SIZE];
+    size_t size = 0;
+    CHECK(EVP_MAC_init(context, reinterpret_cast<const uint8_t*>(key.data()), key.size(), nullptr));
+    CHECK(EVP_MAC_update(context, reinterpret_cast<const uint8_t*>(data.data()), data.size()));
+    CHECK(EVP_MAC_final(context, out, &size, sizeof out));
+    Release(context);
+    return std::string(reinterpret_cast<const char*>(out), size);
+  }
+
+ private:
+  EVP_MAC_CTX* Acquire() EXCLUDES(mu_) {
+    MutexLock lock(mu_);
+    if (idle_.empty()) return NewContextLocked();
+    EVP_MAC_CTX* const context = idle_.back();
+    idle_.pop_back();
+    return context;
+  }
+
+  void Release(EVP_MAC_CTX* context) EXCLUDES(mu_) {
+    MutexLock lock(mu_);
+    idle_.push_back(context);
+  }
+
+  EVP_MAC_CTX* NewContextLocked() REQUIRES(mu_) {
+    EVP_MAC_CTX* const context = EVP_MAC_CTX_new(algorithm_);
+    const OSSL_PARAM parameters[] = {
+        OSSL_PARAM_construct_utf8_string(OSSL_MAC_PARAM_DIGEST, digest_.data(), 0),
+        OSSL_PARAM_construct_end()};
+    CHECK(EVP_MAC_CTX_set_params(context, parameters))
+        << "the machine's OpenSSL policy forbids " << digest_;
+    return context;
+  }
+
+  EVP_MAC* const algorithm_ = EVP_MAC_fetch(nullptr, "HMAC", nullptr);
+
+  Mutex mu_;
+  std::string digest_ GUARDED_BY(mu_);
+  std::vector<EVP_MAC_CTX*> idle_ GUARDED_BY(mu_);
+};
 
 }  // namespace
 
@@ -38,14 +80,17 @@ std::string Sha256(std::string_view data) {
   return Hash(EVP_sha256(), data);
 }
 std::string HmacMd5(std::string_view key, std::string_view data) {
-  return Hmac(EVP_md5(), key, data);
+  static Hmac* const hmac = new Hmac("MD5");
+  return hmac->Sign(key, data);
 }
 
 std::string HmacSha1(std::string_view key, std::string_view data) {
-  return Hmac(EVP_sha1(), key, data);
+  static Hmac* const hmac = new Hmac("SHA1");
+  return hmac->Sign(key, data);
 }
 std::string HmacSha256(std::string_view key, std::string_view data) {
-  return Hmac(EVP_sha256(), key, data);
+  static Hmac* const hmac = new Hmac("SHA256");
+  return hmac->Sign(key, data);
 }
 
 bool EqualDigests(std::string_view a, std::string_view b) {

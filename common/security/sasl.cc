@@ -149,7 +149,7 @@ StatusOr<std::string> DigestMd5Server::Verify(
   if (qop != QualityOf(options_)) return UnimplementedError("qop " + std::string(qop));
 
   const std::string user(Value(said, "username"));
-  const StatusOr<std::string> identifier = FromBase64(user);
+  const StatusOr<std::string> identifier = options_.user_is_base64 ? FromBase64(user) : user;
   if (!identifier.ok()) return MalformedDigest("username");
   ASSIGN_OR_RETURN(const std::string password, password_of(*identifier));
   const DigestCredentials credentials{.user = user, .password = ToBase64(password)};

@@ -23,6 +23,7 @@ struct DigestCredentials {
 struct DigestOptions {
   std::string uri = "/default";  // On the data port it is "hdfs/0".
   bool privacy = false;          // The quality of protection is "auth-conf" instead of "auth".
+  bool user_is_base64 = true;    // On the data port the user name is the identifier itself.
 };
 
 // kInvalidToken for a token that this cluster has not signed.

@@ -23,7 +23,7 @@ RpcProtocol ClientDatanodeService::Protocol() {
   RpcProtocol protocol(kProtocolName);
   protocol
       .Register<pb::GetReplicaVisibleLengthRequestProto, pb::GetReplicaVisibleLengthResponseProto>(
-          "getReplicaVisibleLength", [this](RpcCall&, const auto& in, auto* out) -> Status {
+          "getReplicaVisibleLength", [this](RpcCall& call, const auto& in, auto* out) -> Status {
             if (store_->identity().block_pool_id.empty()) {
               return UnavailableError("this DataNode has not registered yet", Reason::kRetriable);
             }
@@ -32,6 +32,7 @@ RpcProtocol ClientDatanodeService::Protocol() {
                 {BlockId(static_cast<int64_t>(in.block().blockid())),
                  GenerationStamp(static_cast<int64_t>(in.block().generationstamp())),
                  static_cast<int64_t>(in.block().numbytes())}};
+            RETURN_IF_ERROR(CheckBlockToken(call, block));
             ASSIGN_OR_RETURN(const int64_t length, store_->VisibleLength(block));
             out->set_length(static_cast<uint64_t>(length));
             return Status::Ok();
@@ -79,6 +80,12 @@ RpcProtocol ClientDatanodeService::Protocol() {
         return Status::Ok();
       });
   AddAdministration(&protocol);
+  protocol.Allow(Access::kSigned, {"getReplicaVisibleLength"});
+  protocol.Allow(Access::kUser, {"getDatanodeInfo", "getBalancerBandwidth"});
+  protocol.Allow(Access::kAdministrator,
+                 {"getVolumeReport", "triggerBlockReport", "shutdownDatanode", "evictWriters",
+                  "refreshNamenodes", "deleteBlockPool", "startReconfiguration",
+                  "getReconfigurationStatus", "listReconfigurableProperties"});
   protocol.WrapHandlers([this](const RpcProtocol::Method& method) -> RpcProtocol::Handler {
     if (OpenMethods().contains(method.name)) return method.handler;
     return [this, run = method.handler](const std::shared_ptr<RpcCall>& call) {
@@ -101,6 +108,14 @@ Status ClientDatanodeService::CheckSuperuser(const User& user) const {
     return Status::Ok();
   }
   return PermissionDeniedError("Permission denied.", Reason::kAccessControl);
+}
+
+Status ClientDatanodeService::CheckBlockToken(const RpcCall& call, ExtendedBlock block) const {
+  if (options_.block_tokens == nullptr) return Status::Ok();
+  // An identifier that parses as a block token was verified as one.
+  ASSIGN_OR_RETURN(const BlockClaims claims, ParseBlockClaims(call.peer().token_identifier));
+  if (claims.block == kAnyBlocksLength) block.block.id = kAnyBlocksLength;
+  return options_.block_tokens->CheckClaims(claims, block, BlockAccess::kRead);
 }
 
 void ClientDatanodeService::AddAdministration(RpcProtocol* protocol) {
@@ -148,6 +163,16 @@ void ClientDatanodeService::AddAdministration(RpcProtocol* protocol) {
         reconfigurer->PutKeys(out);
         return Status::Ok();
       });
+}
+
+TokenVerifier BlockOrUserTokens(const BlockTokens* block_tokens, const ServerSecurity* security) {
+  return [=](std::string_view identifier) -> StatusOr<TokenIdentity> {
+    const StatusOr<BlockClaims> claims = ParseBlockClaims(identifier);
+    if (!claims.ok()) return security->Identify(identifier);
+    return TokenIdentity{.user = claims->user,
+                         .password = block_tokens->Password(*claims, identifier),
+                         .check_validity = [=] { return block_tokens->CheckExpiry(*claims); }};
+  };
 }
 
 }  // namespace tusk::datanode

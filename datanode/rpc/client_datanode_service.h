@@ -14,6 +14,8 @@
 #include "common/base/clock.h"
 #include "common/rpc/reconfigurer.h"
 #include "common/rpc/rpc_call.h"
+#include "common/rpc/server_security.h"
+#include "common/security/block_token.h"
 #include "datanode/storage/disk_balancer.h"
 #include "datanode/storage/replica_store.h"
 
@@ -31,6 +33,7 @@ struct ClientDatanodeOptions {
   std::string config_version;  // Hadoop shows "core-<v>, hdfs-<v>"
   std::function<int64_t()> balancer_bandwidth;
   Superusers superusers;
+  const BlockTokens* block_tokens = nullptr;  // null without secure mode
 };
 
 // What administration does to the rest of the DataNode.
@@ -55,6 +58,7 @@ class ClientDatanodeService {
  private:
   void AddAdministration(RpcProtocol* protocol);
   Status CheckSuperuser(const User& user) const;
+  Status CheckBlockToken(const RpcCall& call, ExtendedBlock block) const;
 
   ReplicaStore* const store_;
   const Clock* const clock_;
@@ -63,5 +67,8 @@ class ClientDatanodeService {
   const TimePoint started_;
   std::atomic<bool> shutting_down_{false};
 };
+
+// Accepts block tokens and users' tokens. Both arguments outlive the result.
+TokenVerifier BlockOrUserTokens(const BlockTokens* block_tokens, const ServerSecurity* security);
 
 }  // namespace tusk::datanode

@@ -8,6 +8,7 @@
 
 #include "common/base/log.h"
 #include "common/base/random.h"
+#include "common/base/web_url.h"
 #include "common/concurrent/thread_pool.h"
 #include "common/config/datanode_keys.h"
 #include "common/grpc/channel.h"
@@ -18,6 +19,7 @@
 #include "common/kv/leveldb_store.h"
 #include "common/rpc/server.h"
 #include "common/rpc/server_security.h"
+#include "common/rpc/service_policy.h"
 #include "datanode/link/command_runner.h"
 #include "datanode/link/event_log.h"
 #include "datanode/link/inter_datanode.h"
@@ -116,6 +118,7 @@ class DatanodeServer::Impl {
   std::unique_ptr<GrpcServer> recovery_server_;
   std::unique_ptr<Reconfigurer> reconfigurer_;
   std::unique_ptr<ClientDatanodeService> rpc_service_;
+  std::unique_ptr<ServicePolicy> policy_;
   std::unique_ptr<RpcServer> rpc_;
   std::unique_ptr<WebHdfsTransfers> webhdfs_;
   std::unique_ptr<HttpServer> http_;
@@ -271,6 +274,10 @@ Status DatanodeServer::Impl::OpenDataPort() {
   transfer_.clock = clock_;
   transfer_.options = options_.transfer;
   transfer_.report_bad = [this](const BadReplica& bad) { events_.AddBad(bad); };
+  if (security_ != nullptr) {
+    ASSIGN_OR_RETURN(transfer_.tokens, BlockTokens::Open(options_.configuration, secret_));
+    transfer_.encrypts = EncryptsTraffic();
+  }
   XceiverServer::Options options;
   options.address = options_.data;
   ASSIGN_OR_RETURN(xceivers_, XceiverServer::Listen(options, &transfer_));
@@ -300,7 +307,12 @@ Status DatanodeServer::Impl::OpenRpc() {
   options.host = options_.ipc.host;
   options.port = options_.ipc.port;
   options.io_threads = 1;
-  options.without_groups = ClientDatanodeService::OpenMethods();
+  ASSIGN_OR_RETURN(policy_, ServicePolicy::Open(options_.configuration));
+  if (!policy_->enabled()) options.without_groups = ClientDatanodeService::OpenMethods();
+  if (security_ != nullptr) {
+    options.token_verifier = BlockOrUserTokens(transfer_.tokens.get(), security_.get());
+    security_->Configure(&options);
+  }
   rpc_ = std::make_unique<RpcServer>(options, &groups_, &calls_);
   const auto limit_streams = [this](const Configuration& conf) -> Status {
     ASSIGN_OR_RETURN(const int64_t streams, conf.Get(keys::kMaxTransferThreads));
@@ -324,6 +336,7 @@ Status DatanodeServer::Impl::OpenRpc() {
   service.config_version = "core-3.0.0,hdfs-1";
   service.balancer_bandwidth = [this] { return balancer_bandwidth_.load(); };
   service.superusers = options_.superusers;
+  service.block_tokens = transfer_.tokens.get();
   DatanodeControls controls;
   controls.full_report = [this] { SendFullReports(); };
   controls.shut_down = [this] {
@@ -335,7 +348,7 @@ Status DatanodeServer::Impl::OpenRpc() {
   controls.disk_balancer = disk_balancer_.get();
   rpc_service_ =
       std::make_unique<ClientDatanodeService>(store_.get(), clock_, service, std::move(controls));
-  rpc_->Add(rpc_service_->Protocol());
+  rpc_->Add(policy_->Authorized("security.client.datanode.protocol.acl", rpc_service_->Protocol()));
   return rpc_->Start();
 }
 

@@ -14,6 +14,7 @@ StatusOr<DataChecksum> Request(const TransferContext& context, const BlockFetch&
                                PeerConnection* from) {
   ReadBlockRequest request;
   request.block = fetch.block;
+  request.token = context.OwnToken(fetch.block, BlockAccess::kRead);
   request.client_name = "datanode " + context.self.id.XferAddr();
   request.length = fetch.block.block.num_bytes;
   RETURN_IF_ERROR(from->Send(EncodeOp(request)));

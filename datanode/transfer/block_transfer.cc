@@ -13,6 +13,8 @@ WriteBlockRequest RequestFor(const TransferContext& context, const BlockTransfer
   WriteBlockRequest request;
   request.block = {transfer.block.pool_id, reader.snapshot.block};
   request.block.block.num_bytes = reader.length;
+  request.token = transfer.client_token ? *transfer.client_token
+                                        : context.OwnToken(transfer.block, BlockAccess::kWrite);
   request.client_name = transfer.client_name;
   request.targets = transfer.targets;
   request.target_storage_types = transfer.target_storage_types;

@@ -9,6 +9,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,8 @@ struct BlockTransfer {
   std::string client_name;  // empty: replication on the NameNode's behalf
   // Told of the connection to the first target: whoever shuts it down ends the transfer.
   std::function<void(const std::shared_ptr<PeerConnection>&)> on_connected;
+  // A client chooses its targets, so they get its token and none of ours.
+  std::optional<Token> client_token;
 };
 
 // Waits until all of it is sent, and for a client until the first target says that it has it. Data

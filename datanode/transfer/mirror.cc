@@ -1,6 +1,7 @@
 #include "datanode/transfer/mirror.h"
 
 #include "common/base/log.h"
+#include "common/datatransfer/handshake.h"
 #include "common/fault/fault_point.h"
 
 namespace tusk::datanode {
@@ -37,6 +38,11 @@ StatusOr<std::shared_ptr<PeerConnection>> ConnectDatanode(const TransferContext&
   connect.timeout = options.socket_timeout + extra;
   connect.source_address = options.source_address;
   ASSIGN_OR_RETURN(Socket socket, Socket::Connect({options.HostOf(node), node.xfer_port}, connect));
+  if (context.encrypts) {
+    const DataEncryptionKey key =
+        context.tokens->IssueEncryptionKey(context.store->identity().block_pool_id);
+    RETURN_IF_ERROR(StartDataEncryption(&socket, key, Deadline::After(connect.timeout)));
+  }
   return std::make_shared<PeerConnection>(std::move(socket), false, options.socket_timeout + extra,
                                           options.write_timeout + extra);
 }

@@ -4,6 +4,8 @@
 
 #include <cerrno>
 
+#include "common/datatransfer/handshake.h"
+
 namespace tusk::datanode {
 
 PeerConnection::PeerConnection(Socket socket, bool local, Duration read_timeout,
@@ -15,21 +17,43 @@ PeerConnection::PeerConnection(Socket socket, bool local, Duration read_timeout,
       in_(this) {}
 
 StatusOr<size_t> PeerConnection::ReadSome(char* out, size_t max) {
-  return socket_.ReceiveSome(out, max, Deadline::After(read_timeout_));
+  if (awaits_token_ && token_deadline_.passed()) {
+    return DeadlineExceededError("no block token arrived in time");
+  }
+  return socket_.ReceiveSome(out, max, DeadlineAfter(read_timeout_));
 }
 
 Status PeerConnection::Send(std::string_view bytes) {
-  return socket_.SendAll(bytes, Deadline::After(write_timeout_));
+  return socket_.SendAll(bytes, DeadlineAfter(write_timeout_));
 }
 
 Status PeerConnection::SendParts(std::span<const std::string_view> parts) {
-  return socket_.SendParts(parts, Deadline::After(write_timeout_));
+  return socket_.SendParts(parts, DeadlineAfter(write_timeout_));
 }
 
 StatusOr<size_t> PeerConnection::SendSome(std::string_view bytes) {
   StatusOr<size_t> sent = socket_.stream().Send(bytes);
   if (!sent.ok()) return sent.status().WithContext("send to " + peer());
   return sent;
+}
+
+void PeerConnection::AwaitToken(const Deadline& deadline) {
+  token_deadline_ = deadline;
+  awaits_token_ = true;
+}
+
+Status PeerConnection::AcceptEncryption(const BlockTokens& tokens) {
+  const Deadline deadline = DeadlineAfter(read_timeout_);
+  char first = 0;
+  RETURN_IF_ERROR(socket_.Peek(&first, 1, deadline).status());
+  if (first != kHandshakeMagic.front()) return Status::Ok();
+  RETURN_IF_ERROR(AcceptDataEncryption(&socket_, tokens, deadline));
+  accepted_encryption_ = true;
+  return Status::Ok();
+}
+
+Deadline PeerConnection::DeadlineAfter(Duration timeout) const {
+  return awaits_token_ ? token_deadline_ : Deadline::After(timeout);
 }
 
 }  // namespace tusk::datanode

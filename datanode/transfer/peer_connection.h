@@ -4,6 +4,7 @@
 // Threads: one thread uses it; Shutdown may come from any and makes that thread's calls fail.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -12,6 +13,7 @@
 #include "common/base/status.h"
 #include "common/datatransfer/packet_stream.h"
 #include "common/net/socket.h"
+#include "common/security/block_token.h"
 
 namespace tusk::datanode {
 
@@ -35,12 +37,27 @@ class PeerConnection final : public ByteSource {
   StatusOr<size_t> SendSome(std::string_view bytes);
   void Shutdown() { socket_.Shutdown(); }
 
+  // Until TokenAccepted, all reads and writes together must end by `deadline`.
+  void AwaitToken(const Deadline& deadline);
+  void TokenAccepted() { awaits_token_ = false; }
+  // Any thread may ask this.
+  bool awaits_token() const { return awaits_token_; }
+
+  // Answers the peer's encryption handshake, if that is what comes next.
+  Status AcceptEncryption(const BlockTokens& tokens);
+  bool accepted_encryption() const { return accepted_encryption_; }
+
  private:
+  Deadline DeadlineAfter(Duration timeout) const;
+
   Socket socket_;
   const bool local_;
   Duration read_timeout_;
   const Duration write_timeout_;
   StreamInput in_;
+  std::atomic<bool> awaits_token_{false};
+  Deadline token_deadline_;
+  bool accepted_encryption_ = false;
 };
 
 }  // namespace tusk::datanode

@@ -18,4 +18,8 @@ TransferMetrics::TransferMetrics(MetricsBean* bean)
       checksum_op(bean->AddRate("BlockChecksumOp", "BLOCK_CHECKSUM operations")),
       transfer_op(bean->AddRate("TransferBlockOp", "TRANSFER_BLOCK operations")) {}
 
+Token TransferContext::OwnToken(const ExtendedBlock& block, BlockAccess access) const {
+  return tokens == nullptr ? Token() : tokens->Issue("a DataNode", block, access);
+}
+
 }  // namespace tusk::datanode

@@ -5,12 +5,14 @@
 
 #include <atomic>
 #include <functional>
+#include <memory>
 #include <string>
 
 #include "common/base/clock.h"
 #include "common/metrics/registry.h"
 #include "common/protocol/datanode_info.h"
 #include "common/protocol/datanode_protocol.h"
+#include "common/security/block_token.h"
 #include "datanode/storage/replica_store.h"
 #include "datanode/transfer/active_writers.h"
 #include "datanode/transfer/restart_notice.h"
@@ -25,6 +27,7 @@ struct TransferOptions {
   Duration visible_wait = std::chrono::seconds(3);  // a reader waits so long for bytes to be acked
   // How long Hadoop's Java client uses the descriptors of a replica for further streams.
   Duration descriptors_cached = std::chrono::minutes(30);
+  Duration token_wait = std::chrono::seconds(60);  // from the accept to the first valid block token
   int max_streams = 4096;
   // Room that a volume must have where a client does not say how large the block may get. Little:
   // the NameNode has looked whether the whole block fits, and the file may be small.
@@ -67,10 +70,15 @@ struct TransferContext {
   std::function<void(const BadReplica&)> report_bad;
   // Our own identity as `source` of copies; set before the first connection is served.
   DatanodeInfo self;
+  std::shared_ptr<const BlockTokens> tokens;  // null without secure mode
+  bool encrypts = false;  // All TCP connections are encrypted. It needs `tokens`.
 
   std::atomic<int> active_streams{0};
   ActiveWriters writers;
   RestartNotice restart;
+
+  // Only for peers that the NameNode has named. It is empty without secure mode.
+  Token OwnToken(const ExtendedBlock& block, BlockAccess access) const;
 };
 
 }  // namespace tusk::datanode

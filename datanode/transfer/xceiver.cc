@@ -13,6 +13,9 @@
 namespace tusk::datanode {
 namespace {
 
+// Enough for a pipeline of 200 DataNodes.
+constexpr size_t kMaxUnauthenticatedOpBytes = 64 << 10;
+
 // The Java class a stock DataNode would name in its message.
 std::string_view JavaException(const Status& status) {
   return status.reason() == Reason::kReplicaNotFound
@@ -64,7 +67,8 @@ bool Xceiver::ServeOne() {
   if (status.code() == Code::kUnavailable && status.message() == "end of stream") return false;
   const bool garbage = status.code() == Code::kInvalidArgument;
   if (garbage) context_->metrics->bad_requests->Increment();
-  if (!garbage || MayLog(context_->clock)) {
+  const bool is_rate_limited = garbage || connection_->awaits_token();
+  if (!is_rate_limited || MayLog(context_->clock)) {
     LOG_WARN("connection closed peer={} error={}", connection_->peer(), status);
   }
   return false;
@@ -72,6 +76,7 @@ bool Xceiver::ServeOne() {
 
 StatusOr<bool> Xceiver::Dispatch() {
   connection_->set_read_timeout(context_->options.socket_timeout);
+  if (LacksEncryption()) RETURN_IF_ERROR(connection_->AcceptEncryption(*context_->tokens));
   ASSIGN_OR_RETURN(const DataTransferOp op, ReadOpPrefix(connection_->in()));
   switch (op) {
     case DataTransferOp::kReadBlock:
@@ -84,8 +89,15 @@ StatusOr<bool> Xceiver::Dispatch() {
     default:
       return InvalidArgumentError(DataTransferOpName(op) + " is not supported yet");
   }
-  ASSIGN_OR_RETURN(const std::string_view message,
-                   ReadDelimited(connection_->in(), kMaxOpMessageBytes));
+  const size_t max_bytes =
+      connection_->awaits_token() ? kMaxUnauthenticatedOpBytes : kMaxOpMessageBytes;
+  ASSIGN_OR_RETURN(const std::string_view message, ReadDelimited(connection_->in(), max_bytes));
+  if (LacksEncryption()) {
+    return Refuse(TransferStatus::kError,
+                  UnauthenticatedError(
+                      "this DataNode accepts only encrypted connections: set "
+                      "tusk.security.encryption on all machines alike, and restart the client"));
+  }
   switch (op) {
     case DataTransferOp::kReadBlock:
       return ReadBlock(message);
@@ -104,11 +116,30 @@ StatusOr<bool> Xceiver::Dispatch() {
   }
 }
 
+bool Xceiver::LacksEncryption() const {
+  return context_->encrypts && !connection_->local() && !connection_->accepted_encryption();
+}
+
+Status Xceiver::Authorize(const Token& token, const ExtendedBlock& block, BlockAccess access) {
+  if (context_->tokens == nullptr) return Status::Ok();
+  const Status checked = context_->tokens->Check(token, block, access);
+  if (!checked.ok()) return Refuse(TransferStatus::kErrorAccessToken, checked);
+  connection_->TokenAccepted();
+  return Status::Ok();
+}
+
+Status Xceiver::Refuse(TransferStatus answer, const Status& why) {
+  const BlockOpResponse response{.status = answer, .message = why.message()};
+  IgnoreError(connection_->Send(EncodeBlockOpResponse(response)), "we close anyway");
+  return why;
+}
+
 // ---- reading
 // -------------------------------------------------------------------------------------
 
 StatusOr<bool> Xceiver::ReadBlock(std::string_view message) {
   ASSIGN_OR_RETURN(const ReadBlockRequest request, DecodeReadBlock(message));
+  RETURN_IF_ERROR(Authorize(request.token, request.block, BlockAccess::kRead));
   const ScopedTimer timer(context_->metrics->read_op, context_->clock);
   if (request.offset >= 0 && request.length > 0 &&
       request.length <= std::numeric_limits<int64_t>::max() - request.offset) {
@@ -148,6 +179,7 @@ StatusOr<bool> Xceiver::ReadBlock(std::string_view message) {
 
 StatusOr<bool> Xceiver::WriteBlock(std::string_view message) {
   ASSIGN_OR_RETURN(const WriteBlockRequest request, DecodeWriteBlock(message));
+  RETURN_IF_ERROR(Authorize(request.token, request.block, BlockAccess::kWrite));
   const ScopedTimer timer(context_->metrics->write_op, context_->clock);
   const bool sent_ahead = request.stage == PipelineStage::kSetupCreate &&
                           !request.client_name.empty() && connection_->in()->buffered() > 0;
@@ -248,6 +280,7 @@ Status Xceiver::RunPipeline(const WriteBlockRequest& request, bool sent_ahead) {
 
 StatusOr<bool> Xceiver::BlockChecksum(std::string_view message) {
   ASSIGN_OR_RETURN(const BlockChecksumRequest request, DecodeBlockChecksum(message));
+  RETURN_IF_ERROR(Authorize(request.token, request.block, BlockAccess::kRead));
   const ScopedTimer timer(context_->metrics->checksum_op, context_->clock);
   ASSIGN_OR_RETURN(const ReplicaReader reader, context_->store->OpenForRead(request.block));
   BlockOpResponse response;
@@ -259,10 +292,14 @@ StatusOr<bool> Xceiver::BlockChecksum(std::string_view message) {
 
 StatusOr<bool> Xceiver::TransferReplica(std::string_view message) {
   ASSIGN_OR_RETURN(const TransferBlockRequest request, DecodeTransferBlock(message));
+  RETURN_IF_ERROR(Authorize(request.token, request.block, BlockAccess::kCopy));
   const ScopedTimer timer(context_->metrics->transfer_op, context_->clock);
-  const Status sent =
-      SendReplica(context_, {request.block, request.targets, request.target_storage_types,
-                             request.target_storage_ids, request.client_name});
+  const Status sent = SendReplica(context_, {.block = request.block,
+                                             .targets = request.targets,
+                                             .target_storage_types = request.target_storage_types,
+                                             .target_storage_ids = request.target_storage_ids,
+                                             .client_name = request.client_name,
+                                             .client_token = request.token});
   BlockOpResponse response;
   if (!sent.ok()) {
     response.status = TransferStatus::kError;
@@ -275,6 +312,7 @@ StatusOr<bool> Xceiver::TransferReplica(std::string_view message) {
 
 StatusOr<bool> Xceiver::ShortCircuitFds(std::string_view message) {
   ASSIGN_OR_RETURN(const ShortCircuitFdsRequest request, DecodeShortCircuitFds(message));
+  RETURN_IF_ERROR(Authorize(request.token, request.block, BlockAccess::kRead));
   if (!connection_->local()) {
     return InvalidArgumentError("descriptors are asked for over TCP");
   }

@@ -27,6 +27,10 @@ class Xceiver {
  private:
   // Whether the connection can be used again; a status where it cannot, for the log.
   StatusOr<bool> Dispatch();
+  bool LacksEncryption() const;
+  // These answer the request when they fail, which Refuse always does.
+  Status Authorize(const Token& token, const ExtendedBlock& block, BlockAccess access);
+  Status Refuse(TransferStatus answer, const Status& why);
 
   StatusOr<bool> ReadBlock(std::string_view message);
   StatusOr<bool> WriteBlock(std::string_view message);

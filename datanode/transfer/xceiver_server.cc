@@ -19,6 +19,7 @@ namespace tusk::datanode {
 namespace {
 
 constexpr Duration kMaxEpollWait = std::chrono::seconds(1);
+constexpr int kMaxUnauthenticated = 512;
 constexpr int kLingerMillis = 20;
 constexpr int kStreamsPerLingering = 64;  // so that waiting threads hardly count towards the limit
 
@@ -130,9 +131,15 @@ void XceiverServer::AcceptFrom(Listener* listener, bool local) {
       return;
     }
     const TransferOptions& options = context_->options;
-    Wait(std::make_shared<PeerConnection>(std::move(socket).value(), local, options.socket_timeout,
-                                          options.write_timeout),
-         options.socket_timeout);
+    auto connection = std::make_shared<PeerConnection>(
+        std::move(socket).value(), local, options.socket_timeout, options.write_timeout);
+    Duration limit = options.socket_timeout;
+    if (context_->tokens != nullptr) {
+      limit = options.token_wait;
+      connection->AwaitToken(Deadline::After(limit));
+      unauthenticated_.Add(connection, std::clamp(max_streams_ / 2, 1, kMaxUnauthenticated));
+    }
+    Wait(std::move(connection), limit);
   }
 }
 

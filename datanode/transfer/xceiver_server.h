@@ -28,6 +28,7 @@
 #include "common/net/socket.h"
 #include "datanode/transfer/peer_connection.h"
 #include "datanode/transfer/transfer_context.h"
+#include "datanode/transfer/unauthenticated_peers.h"
 
 namespace tusk::datanode {
 
@@ -84,6 +85,7 @@ class XceiverServer {
   StreamPool pool_;
   std::thread waiter_;
   std::unique_ptr<ListenerPause> pause_;  // the waiter's
+  UnauthenticatedPeers unauthenticated_;  // likewise
   std::atomic<int> lingering_{0};
   std::atomic<int> max_streams_;
 

@@ -12,6 +12,7 @@
 #include "common/io/env.h"
 #include "common/protocol/file_status.h"
 #include "common/protocol/ids.h"
+#include "common/security/block_token.h"
 #include "common/security/user.h"
 #include "namenode/namesystem/event_history.h"
 #include "namenode/namesystem/protected_directories.h"
@@ -25,20 +26,21 @@ struct NamesystemOptions {
   std::string fs_owner;                   // the superuser: who runs the NameNode
   std::string supergroup = "supergroup";  // dfs.permissions.superusergroup
   bool permissions_enabled = true;        // dfs.permissions.enabled
-  ServerDefaults defaults;                // answered by getServerDefaults
-  int32_t min_replication = 1;            // dfs.namenode.replication.min
-  int32_t max_replication = 512;          // dfs.replication.max
-  int64_t min_block_size = 1 << 20;       // dfs.namenode.fs-limits.min-block-size
-  int32_t max_blocks_per_file = 10'000;   // dfs.namenode.fs-limits.max-blocks-per-file
-  int32_t max_component_length = 255;     // dfs.namenode.fs-limits.max-component-length
-  int32_t max_directory_items = 1 << 20;  // dfs.namenode.fs-limits.max-directory-items
-  int32_t list_limit = 1000;              // dfs.ls.limit
-  bool acls_enabled = true;               // dfs.namenode.acls.enabled
-  bool xattrs_enabled = true;             // dfs.namenode.xattrs.enabled
-  int32_t max_xattrs = 32;                // dfs.namenode.fs-limits.max-xattrs-per-inode
-  int32_t max_xattr_bytes = 16384;        // dfs.namenode.fs-limits.max-xattr-size
-  int32_t max_snapshots = 65536;          // dfs.namenode.snapshot.max.limit, of one directory
-  bool snapshots_ask_datanodes = false;   // For the lengths of open files. It needs a real network.
+  std::shared_ptr<const BlockTokens> block_tokens;  // null without secure mode
+  ServerDefaults defaults;                          // answered by getServerDefaults
+  int32_t min_replication = 1;                      // dfs.namenode.replication.min
+  int32_t max_replication = 512;                    // dfs.replication.max
+  int64_t min_block_size = 1 << 20;                 // dfs.namenode.fs-limits.min-block-size
+  int32_t max_blocks_per_file = 10'000;             // dfs.namenode.fs-limits.max-blocks-per-file
+  int32_t max_component_length = 255;               // dfs.namenode.fs-limits.max-component-length
+  int32_t max_directory_items = 1 << 20;            // dfs.namenode.fs-limits.max-directory-items
+  int32_t list_limit = 1000;                        // dfs.ls.limit
+  bool acls_enabled = true;                         // dfs.namenode.acls.enabled
+  bool xattrs_enabled = true;                       // dfs.namenode.xattrs.enabled
+  int32_t max_xattrs = 32;                          // dfs.namenode.fs-limits.max-xattrs-per-inode
+  int32_t max_xattr_bytes = 16384;                  // dfs.namenode.fs-limits.max-xattr-size
+  int32_t max_snapshots = 65536;         // dfs.namenode.snapshot.max.limit, of one directory
+  bool snapshots_ask_datanodes = false;  // For the lengths of open files. It needs a real network.
   ProtectedDirectories protected_directories;  // It is read and replaced under the lock.
   int64_t diff_page_steps = 20'000;  // inodes that one page of a snapshot difference looks at
   EventHistory::Limits event_limits;

@@ -49,7 +49,7 @@ Status PermissionChecker::Denied(const Inode& inode, FsAction action,
 }
 
 Status PermissionChecker::CheckInode(const Inode& inode, FsAction action) const {
-  if (!enabled_ || superuser_ || Allows(inode, action)) return Status::Ok();
+  if (May(inode, action)) return Status::Ok();
   return Denied(inode, action);
 }
 
@@ -70,7 +70,7 @@ Status PermissionChecker::CheckTraverse(const ResolvedPath& path) const {
 
 Status PermissionChecker::CheckPath(const ResolvedPath& path, FsAction action) const {
   RETURN_IF_ERROR(CheckTraverse(path));
-  if (!path.exists() || CheckInode(*path.last(), action).ok()) return Status::Ok();
+  if (!path.exists() || May(*path.last(), action)) return Status::Ok();
   return Denied(*path.last(), action, path.text);
 }
 

@@ -31,6 +31,9 @@ class PermissionChecker {
   Status CheckOwner(const ResolvedPath& path) const;
   // Of one inode, wherever it hangs.
   Status CheckInode(const Inode& inode, FsAction action) const;
+  bool May(const Inode& inode, FsAction action) const {
+    return may_do_anything() || Allows(inode, action);
+  }
   // Out of a sticky directory only its owner and the child's may take the child.
   Status CheckSticky(const Inode& parent, const Inode& child) const;
 

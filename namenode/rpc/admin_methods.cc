@@ -132,9 +132,6 @@ void AddOnTheWay(const HaRole* role, CallTable* table) {
              proto::common::GetDelegationTokenResponseProto>(
       {"getDelegationToken", CallKind::kIdempotent},
       [](const Caller&, const auto&, auto*) { return Status::Ok(); });
-  table->Add<GetDataEncryptionKeyRequestProto, GetDataEncryptionKeyResponseProto>(
-      {"getDataEncryptionKey", CallKind::kUnchecked},
-      [](const Caller&, const auto&, auto*) { return Status::Ok(); });
   // No encryption zones, no erasure coding.
   table->Add<ListEncryptionZonesRequestProto, ListEncryptionZonesResponseProto>(
       {"listEncryptionZones", CallKind::kRead, "listEncryptionZones"},

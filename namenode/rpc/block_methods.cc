@@ -1,6 +1,8 @@
 // Calls that read and write the blocks of files.
+#include "common/base/web_url.h"
 #include "common/rpc/convert_hdfs.h"
 #include "namenode/rpc/service_methods.h"
+#include "proto/hadoop/client_namenode_admin.pb.h"
 #include "proto/hadoop/client_namenode_blocks.pb.h"
 
 namespace tusk::namenode {
@@ -24,6 +26,15 @@ HeldCall<Result> Held(const Call& call, Put put) {
           .abandoned = [call] { return call.call().IsAbandoned(); }};
 }
 
+// Converts a block that `user` is writing, with a token in secure mode.
+void PutWritersBlock(const Namesystem& ns, const std::string& user, const LocatedBlock& block,
+                     BlockAccess access, LocatedBlockProto* out) {
+  ToProto(block, out);
+  if (const auto& tokens = ns.options().block_tokens) {
+    ToProto(tokens->Issue(user, block.block, access), out->mutable_blocktoken());
+  }
+}
+
 void AddWriting(Namesystem* ns, CallTable* table) {
   table->Add<CreateRequestProto, CreateResponseProto>(
       {"create", CallKind::kAtMostOnce, "create"},
@@ -42,16 +53,22 @@ void AddWriting(Namesystem* ns, CallTable* table) {
       [ns](const Caller& caller, const auto& in, auto* out) -> Status {
         ASSIGN_OR_RETURN(const AppendResult result,
                          ops::Append(*ns, caller, in.src(), in.clientname(), in.flag()));
-        if (result.last_block.has_value()) ToProto(*result.last_block, out->mutable_block());
+        // A block without locations was not reopened.
+        if (result.last_block && !result.last_block->locations.empty()) {
+          PutWritersBlock(*ns, caller.user.name, *result.last_block, BlockAccess::kWrite,
+                          out->mutable_block());
+        } else if (result.last_block) {
+          ToProto(*result.last_block, out->mutable_block());
+        }
         if (result.status.has_value()) ToProto(*result.status, out->mutable_stat());
         return Status::Ok();
       });
   table->AddAsync<AddBlockRequestProto, AddBlockResponseProto>(
       {"addBlock", CallKind::kIdempotent}, [ns](const Caller& caller, auto call) {
-        ops::AddBlock(*ns, caller, FromProto(call.request()),
-                      Held<LocatedBlock>(call, [](const LocatedBlock& block, auto* out) {
-                        ToProto(block, out->mutable_block());
-                      }));
+        const auto put = [ns, user = caller.user.name](const LocatedBlock& block, auto* out) {
+          PutWritersBlock(*ns, user, block, BlockAccess::kWrite, out->mutable_block());
+        };
+        ops::AddBlock(*ns, caller, FromProto(call.request()), Held<LocatedBlock>(call, put));
       });
   table->AddAsync<CompleteRequestProto, CompleteResponseProto>(
       {"complete", CallKind::kIdempotent}, [ns](const Caller& caller, auto call) {
@@ -95,7 +112,7 @@ void AddPipelines(Namesystem* ns, CallTable* table) {
       [ns](const Caller& caller, const auto& in, auto* out) -> Status {
         ASSIGN_OR_RETURN(const LocatedBlock block,
                          ops::GetAdditionalDatanode(*ns, caller, FromProto(in)));
-        ToProto(block, out->mutable_block());
+        PutWritersBlock(*ns, caller.user.name, block, BlockAccess::kCopy, out->mutable_block());
         return Status::Ok();
       });
   table->Add<UpdateBlockForPipelineRequestProto, UpdateBlockForPipelineResponseProto>(
@@ -104,7 +121,7 @@ void AddPipelines(Namesystem* ns, CallTable* table) {
         ASSIGN_OR_RETURN(
             const LocatedBlock block,
             ops::UpdateBlockForPipeline(*ns, caller, FromProto(in.block()), in.clientname()));
-        ToProto(block, out->mutable_block());
+        PutWritersBlock(*ns, caller.user.name, block, BlockAccess::kWrite, out->mutable_block());
         return Status::Ok();
       });
   table->Add<UpdatePipelineRequestProto, UpdatePipelineResponseProto>(
@@ -122,6 +139,21 @@ void AddPipelines(Namesystem* ns, CallTable* table) {
         for (const auto& block : in.blocks()) blocks.push_back(FromProto(block));
         return ops::ReportBadBlocks(*ns, caller, blocks);
       });
+}
+
+void PutEncryptionKey(const NamesystemOptions& options,
+                      GetDataEncryptionKeyResponseProto* response) {
+  const DataEncryptionKey key = options.block_tokens->IssueEncryptionKey(options.block_pool_id);
+  DataEncryptionKeyProto* const out = response->mutable_dataencryptionkey();
+  out->set_keyid(static_cast<uint32_t>(key.key_id));
+  out->set_blockpoolid(key.pool_id);
+  out->set_nonce(key.nonce);
+  out->set_encryptionkey(key.password);
+  out->set_expirydate(static_cast<uint64_t>(key.replace_at_ms));
+}
+
+bool EncryptsBlockData(const NamesystemOptions& options) {
+  return options.block_tokens != nullptr && EncryptsTraffic();
 }
 
 void AddLeasesAndReads(Namesystem* ns, CallTable* table) {
@@ -149,6 +181,12 @@ void AddLeasesAndReads(Namesystem* ns, CallTable* table) {
   table->Add<GetServerDefaultsRequestProto, GetServerDefaultsResponseProto>(
       {"getServerDefaults", CallKind::kRead}, [ns](const Caller&, const auto&, auto* out) {
         ToProto(ns->options().defaults, out->mutable_serverdefaults());
+        out->mutable_serverdefaults()->set_encryptdatatransfer(EncryptsBlockData(ns->options()));
+        return Status::Ok();
+      });
+  table->Add<GetDataEncryptionKeyRequestProto, GetDataEncryptionKeyResponseProto>(
+      {"getDataEncryptionKey", CallKind::kUnchecked}, [ns](const Caller&, const auto&, auto* out) {
+        if (EncryptsBlockData(ns->options())) PutEncryptionKey(ns->options(), out);
         return Status::Ok();
       });
 }

@@ -16,7 +16,15 @@ namespace {
 constexpr Duration kVisibleLengthLimit = std::chrono::seconds(2);
 constexpr int64_t kNoLength = INT64_MAX;
 
-std::future<int64_t> AskVisibleLength(RpcClient* client, const Caller& caller,
+// One token serves for all blocks, so that each DataNode needs only one connection.
+RpcIdentity IdentityForLengths(const NamesystemOptions& options, const Caller& caller) {
+  if (options.block_tokens == nullptr) return {.user = caller.user.name};
+  const ExtendedBlock any{options.block_pool_id, {kAnyBlocksLength}};
+  return {.user = options.fs_owner,
+          .token = options.block_tokens->Issue(options.fs_owner, any, BlockAccess::kRead)};
+}
+
+std::future<int64_t> AskVisibleLength(RpcClient* client, const RpcIdentity& identity,
                                       const ExtendedBlock& block, const DatanodeId& datanode) {
   proto::hdfs::GetReplicaVisibleLengthRequestProto question;
   ToProto(block, question.mutable_block());
@@ -28,7 +36,7 @@ std::future<int64_t> AskVisibleLength(RpcClient* client, const Caller& caller,
   request.timeout = kVisibleLengthLimit;
   const auto length = std::make_shared<std::promise<int64_t>>();
   std::future<int64_t> result = length->get_future();
-  client->Start({datanode.ip_addr, datanode.ipc_port}, {.user = caller.user.name}, request,
+  client->Start({datanode.ip_addr, datanode.ipc_port}, identity, request,
                 [length](const StatusOr<std::string>& bytes) {
                   proto::hdfs::GetReplicaVisibleLengthResponseProto answer;
                   const bool known = bytes.ok() && answer.ParseFromString(*bytes);
@@ -41,12 +49,13 @@ std::future<int64_t> AskVisibleLength(RpcClient* client, const Caller& caller,
 
 Status LogVisibleLengths(OpContext& ns, const Caller& caller,
                          const std::vector<std::pair<InodeId, LocatedBlock>>& blocks) {
+  const RpcIdentity identity = IdentityForLengths(ns.options(), caller);
   RpcClient client({.connect_timeout = kVisibleLengthLimit});
   std::vector<std::vector<std::future<int64_t>>> answers;
   for (const auto& [file, located] : blocks) {
     answers.emplace_back();
     for (const DatanodeInfo& node : located.locations) {
-      answers.back().push_back(AskVisibleLength(&client, caller, located.block, node.id));
+      answers.back().push_back(AskVisibleLength(&client, identity, located.block, node.id));
     }
   }
   for (size_t i = 0; i < blocks.size(); ++i) {

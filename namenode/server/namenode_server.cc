@@ -131,6 +131,10 @@ class NamenodeServer::Parts final : public LogGate {
       return InvalidTokenError(claims, "is unknown");
     };
     ASSIGN_OR_RETURN(security_, ServerSecurity::Open(options_.configuration, check_token));
+    if (security_ != nullptr) {
+      ASSIGN_OR_RETURN(options_.namesystem.block_tokens,
+                       BlockTokens::Open(options_.configuration, security_->secret()));
+    }
     RETURN_IF_ERROR(CheckHasNamespace(options_));
     ASSIGN_OR_RETURN(storage_, StorageDir::Open(Env::Posix(), options_.name_dir));
     SetDirectoryMode(options_.name_dir, options_.name_dir_mode);

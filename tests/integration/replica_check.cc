@@ -125,10 +125,12 @@ StatusOr<Client> ConnectClient(const Configuration& conf) {
   context->rpc = std::make_unique<RpcClient>(context->options.rpc);
   RpcServiceOptions service;
   service.addresses = context->options.namenodes;
-  service.identity.user = context->options.user;
+  service.identity = context->options.identity();
   service.retry = context->options.retry;
-  context->namenode = MakeClientProtocolStub(context->rpc.get(), std::move(service));
-  context->datanodes = client::MakeDatanodeConnector(context->options, context->rpc.get());
+  const RpcTransport transport = MakeNameNodeTransport(context->rpc.get(), std::move(service));
+  context->namenode = MakeClientProtocolStub(transport);
+  context->datanodes =
+      client::MakeDatanodeConnector(context->options, context->rpc.get(), transport);
   std::shared_ptr<FileSystem> fs = std::make_shared<client::DfsClient>(context);
   return Client{std::move(context), std::move(fs)};
 }

@@ -65,7 +65,7 @@ DirectoryListing ListSnapshotNames(const OpContext& ns, const ResolvedPath& path
 
 // One page of a directory. With `blocks` it ends early, once it has as many locations as it may have
 // entries. In a snapshot the remaining entries are counted only up to one more page.
-DirectoryListing ListEntries(const OpContext& ns, const ResolvedPath& path,
+DirectoryListing ListEntries(const OpContext& ns, const Caller& caller, const ResolvedPath& path,
                              const std::string& start_after, std::vector<FileBlocks>* blocks)
     REQUIRES_SHARED(ns.mu) {
   const Directory& directory = ns.state.directory;
@@ -81,7 +81,7 @@ DirectoryListing ListEntries(const OpContext& ns, const ResolvedPath& path,
         }
         listing.entries.push_back(StatusAt(ns, path, child, directory.NameOf(child), policy));
         if (blocks == nullptr) return true;
-        blocks->push_back(BlocksOf(ns, child, path));
+        blocks->push_back(BlocksOf(ns, caller, child, path));
         locations += static_cast<int64_t>(BlockCount(child)) * child.replication;
         return true;
       });
@@ -125,7 +125,7 @@ StatusOr<std::optional<FileStatus>> GetLocatedFileInfo(OpContext& ns, const Call
     status = StatusAt(ns, *resolved);
     if (!status.has_value() || status->is_directory()) return status;
     RETURN_IF_ERROR(checker.CheckPath(*resolved, FsAction::kRead));
-    blocks = BlocksOf(ns, *resolved->last(), *resolved);
+    blocks = BlocksOf(ns, caller, *resolved->last(), *resolved);
   }
   status->locations = Locate(ns, caller, blocks, 0, INT64_MAX);
   return status;
@@ -151,12 +151,12 @@ StatusOr<std::optional<DirectoryListing>> GetListing(OpContext& ns, const Caller
     const Inode& inode = *resolved->last();
     if (inode.is_file()) {
       listing.entries.push_back(StatusAt(ns, *resolved, inode, "", StoragePolicyAt(ns, *resolved)));
-      if (need_location) blocks.push_back(BlocksOf(ns, inode, *resolved));
+      if (need_location) blocks.push_back(BlocksOf(ns, caller, inode, *resolved));
     } else {
       RETURN_IF_ERROR(checker.CheckPath(*resolved, FsAction::kReadExecute));
-      listing = resolved->is_snapshot_list()
-                    ? ListSnapshotNames(ns, *resolved, start_after)
-                    : ListEntries(ns, *resolved, start_after, need_location ? &blocks : nullptr);
+      listing = resolved->is_snapshot_list() ? ListSnapshotNames(ns, *resolved, start_after)
+                                             : ListEntries(ns, caller, *resolved, start_after,
+                                                           need_location ? &blocks : nullptr);
     }
   }
   for (size_t i = 0; i < blocks.size(); ++i) {

@@ -43,7 +43,7 @@ StatusOr<LocatedBlocks> GetBlockLocations(OpContext& ns, const Caller& caller,
     const Inode& file = *resolved.last();
     RETURN_IF_ERROR(checker.CheckPath(resolved, FsAction::kRead));
     RETURN_IF_ERROR(CheckNotKeptFromSuperuser(ns, caller, file));
-    blocks = BlocksOf(ns, file, resolved);
+    blocks = BlocksOf(ns, caller, file, resolved);
     id = file.id;
     atime_ms = resolved.in_snapshots ? INT64_MAX : file.atime_ms;
   }

@@ -119,10 +119,14 @@ Status CheckIsDirectory(const ResolvedPath& path) {
                                  Reason::kPathIsNotDirectory);
 }
 
-FileBlocks BlocksOf(const OpContext& ns, const Inode& file, const ResolvedPath& path) {
+FileBlocks BlocksOf(const OpContext& ns, const Caller& caller, const Inode& file,
+                    const ResolvedPath& path) {
+  const bool with_tokens = ns.options().block_tokens != nullptr &&
+                           ns.Checker(caller).May(file, FsAction::kRead) &&
+                           CheckNotKeptFromSuperuser(ns, caller, file).ok();
   if (!path.in_snapshots) {
     const Directory& directory = ns.state.directory;
-    FileBlocks today{{file.blocks.begin(), file.blocks.end()}, file.open};
+    FileBlocks today{{file.blocks.begin(), file.blocks.end()}, file.open, with_tokens};
     if (directory.IsCopying(file)) today.blocks.pop_back();
     // A reader must not ask a DataNode for the length of a replica that is still to be cut.
     if (file.open && directory.OpenInfo(file).truncating && !today.blocks.empty()) {
@@ -130,7 +134,7 @@ FileBlocks BlocksOf(const OpContext& ns, const Inode& file, const ResolvedPath& 
     }
     return today;
   }
-  FileBlocks seen;
+  FileBlocks seen{.with_tokens = with_tokens};
   for (BlockEntry block : AllBlocks(file)) {
     if (!block.complete() && block.length() == 0) continue;
     block.set_state(BlockState::kComplete);
@@ -155,6 +159,10 @@ LocatedBlocks Locate(const OpContext& ns, const Caller& caller, const FileBlocks
     const bool wanted = at < end && at + block.length() > offset;
     if (wanted || last) {
       LocatedBlock one = ns.blocks().Locate(block.ToBlock(), at, caller.host);
+      if (file.with_tokens) {
+        one.token =
+            ns.options().block_tokens->Issue(caller.user.name, one.block, BlockAccess::kRead);
+      }
       if (last) located.last_block = one;
       if (wanted) located.blocks.push_back(std::move(one));
     }

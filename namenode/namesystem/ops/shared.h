@@ -14,10 +14,12 @@ namespace tusk::namenode::ops {
 struct FileBlocks {
   std::vector<BlockEntry> blocks;
   bool open = false;
+  bool with_tokens = false;  // The cluster is secure, and the caller may read the file.
 };
 // In a snapshot a file is closed, with the bytes that the NameNode knew of.
-FileBlocks BlocksOf(const OpContext& ns, const Inode& file, const ResolvedPath& path)
-    REQUIRES_SHARED(ns.mu);
+// The caller must be known to have the right to traverse `path`.
+FileBlocks BlocksOf(const OpContext& ns, const Caller& caller, const Inode& file,
+                    const ResolvedPath& path) REQUIRES_SHARED(ns.mu);
 LocatedBlocks Locate(const OpContext& ns, const Caller& caller, const FileBlocks& file,
                      int64_t offset, int64_t length);
 
