@@ -71,6 +71,9 @@ StatusOr<std::unique_ptr<GrpcServer>> GrpcServer::Start(Options options, GrpcSer
     }
   }
   server->port_ = server->listener_->port();
+  for (const auto& [method, handler] : server->services_.methods_) {
+    LOG_DEBUG("access rule port={} grpc {} signed", server->port_, method);
+  }
   return server;
 }
 

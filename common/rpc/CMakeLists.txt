@@ -6,8 +6,8 @@ tusk_library(
   DEPS common_long_wait common_base common_concurrent common_config common_net common_security common_protocol proto_hadoop_common
        Threads::Threads)
 tusk_test(common_rpc_test SRCS frame_test.cc exceptions_test.cc loopback_test.cc proxy_users_test.cc
-                               server_wire_test.cc
-          DEPS common_rpc common_testing LABELS unit)
+                               secure_mode_test.cc server_wire_test.cc
+          DEPS common_rpc common_server_security common_testing LABELS unit)
 
 # Secure mode: how clients log in, and how daemons check that.
 tusk_library(common_login SRCS encryption.cc login.cc namenode_addresses.cc token_file.cc DEPS common_rpc)

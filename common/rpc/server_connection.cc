@@ -425,13 +425,7 @@ void ServerConnection::Dispatch(ServerMethod* method, RpcCallHeader header, Byte
   }
   binding.request.reset(method->method->new_request());
   binding.response.reset(method->method->new_response());
-  if (!TakeMessage(body, binding.request.get())) {
-    ++core_->counters.errors;
-    return Send(ErrorFrame(
-        header, InvalidArgumentError("Message missing required fields or malformed in request of " +
-                                         std::string(binding.method),
-                                     Reason::kInvalidProtobuf)));
-  }
+  const bool parsed = TakeMessage(body, binding.request.get());
   {
     MutexLock lock(mu_);
     ++unanswered_;
@@ -440,13 +434,17 @@ void ServerConnection::Dispatch(ServerMethod* method, RpcCallHeader header, Byte
   ++core_->counters.unanswered_calls;
   const auto call = std::make_shared<RpcCall>(shared_from_this(), peer_, std::move(header));
   call->Bind(std::move(binding));
-  if (core_->options.check_access) {
-    if (Status allowed = core_->options.check_access(method->method->access, *call);
-        !allowed.ok()) {
-      call->SkipReplyGate();
-      call->Finish(std::move(allowed));
-      return;
-    }
+  const auto& check_access = core_->options.check_access;
+  Status admitted = check_access ? check_access(method->method->access, *call) : Status::Ok();
+  if (admitted.ok() && !parsed) {
+    admitted = InvalidArgumentError(
+        "Message missing required fields or malformed in request of " + method->method->name,
+        Reason::kInvalidProtobuf);
+  }
+  if (!admitted.ok()) {
+    call->SkipReplyGate();
+    call->Finish(std::move(admitted));
+    return;
   }
   if (method->method->run == RpcRun::kInline) return method->method->handler(call);
   core_->PostSlow([call, method] {

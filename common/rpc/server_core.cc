@@ -1,5 +1,7 @@
 #include "common/rpc/server_core.h"
 
+#include <google/protobuf/message_lite.h>
+
 #include <utility>
 
 #include "common/base/log.h"
@@ -72,8 +74,9 @@ StatusOr<ServerMethod*> ServerCore::Find(std::string_view protocol, uint64_t ver
 
 void ServerCore::LogAccessRules(int port) const {
   for (const ServerMethod& entry : methods_) {
-    LOG_DEBUG("access rule port={} rpc {} {} {}", port, entry.protocol->name(), entry.method->name,
-              AccessName(entry.method->access));
+    const std::unique_ptr<google::protobuf::MessageLite> request(entry.method->new_request());
+    LOG_DEBUG("access rule port={} rpc {} {} {} {}", port, entry.protocol->name(),
+              entry.method->name, request->GetTypeName(), AccessName(entry.method->access));
   }
 }
 

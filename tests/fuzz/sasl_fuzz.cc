@@ -1,11 +1,16 @@
 // DIGEST-MD5 text in both directions, tokens, credentials files, and the signatures of inside calls
 // and of requests for files. Nothing but the right proof is taken.
 #include "common/base/check.h"
+#include "common/net/socket.h"
+#include "common/rpc/frame.h"
+#include "common/rpc/sasl_frames.h"
 #include "common/security/cluster_secret.h"
 #include "common/security/credentials.h"
+#include "common/security/delegation_token.h"
 #include "common/security/request_signature.h"
 #include "common/security/sasl.h"
 #include "common/testing/fake_clock.h"
+#include "proto/hadoop/rpc_header.pb.h"
 #include "tests/fuzz/fuzz_target.h"
 #include "yarnlite/wire/tokens.h"
 
@@ -21,6 +26,8 @@ enum class Kind : uint8_t {
   kCall,         // the header of an inside call
   kSignature,    // the signature of a request for a file
   kIdentifier,   // the identifier of one of YARN's tokens, signed by us
+  kClaims,       // the identifier of a user's token
+  kWrapped,      // what a stock client sends once it has agreed on privacy
   kCount,
 };
 
@@ -66,6 +73,42 @@ void CheckToken(const std::string& bytes) {
     CHECK(DecodeTokenFromUrl(EncodeTokenForUrl(*token)).value() == *token);
   }
   IgnoreError(DecodeTokenFromUrl(bytes).status(), "or not");
+}
+
+Credentials Signed(const TokenClaims& claims) {
+  const ClusterSecret secret = ClusterSecret::FromBytes("0123456789abcdef0123").value();
+  return SignToken(claims, RollingKeys(secret, kDelegationKeyPurpose, std::chrono::hours(1)));
+}
+
+void CheckClaims(const std::string& identifier) {
+  const auto claims = ParseTokenClaims(identifier);
+  if (!claims.ok()) return;
+  for (const auto& [kind, token] : Signed(*claims).tokens) {
+    CHECK(ParseTokenClaims(token.identifier).value() == *claims);
+  }
+}
+
+std::string WrappedCall() {
+  proto::rpc::RpcRequestHeaderProto header;
+  header.set_callid(kRpcSasl);
+  header.set_clientid("");
+  proto::rpc::RpcSaslProto message;
+  message.set_state(proto::rpc::RpcSaslProto::WRAP);
+  message.set_token(DigestPrivacy("key", DigestPrivacy::Side::kClient).Wrap("call"));
+  std::string frame;
+  AppendFrame(&frame, {&header, &message});
+  return frame;
+}
+
+void CheckWrapped(const std::string& bytes) {
+  auto [client, server] = Socket::Pair().value();
+  server.stream().Encrypt(MakeWrappingCipher({"key", DigestPrivacy::Side::kServer}));
+  CHECK(client.stream().Send(bytes).ok());
+  client.ShutdownWrite();
+  char buffer[16];
+  const size_t count = server.ReceiveSome(buffer, sizeof buffer, Deadline::Never()).value_or(0);
+  if (count == 0 && bytes != WrappedCall()) return;
+  CHECK(std::string_view(buffer, count) == "call");
 }
 
 void CheckIdentifier(const std::string& bytes) {
@@ -118,6 +161,12 @@ void RunTarget(const Input& input) {
       case Kind::kIdentifier:
         CheckIdentifier(bytes);
         break;
+      case Kind::kClaims:
+        CheckClaims(bytes);
+        break;
+      case Kind::kWrapped:
+        CheckWrapped(bytes);
+        break;
       case Kind::kCount:
         break;
     }
@@ -142,7 +191,11 @@ std::vector<Input> Seeds() {
   DigestMd5Server server(kNonce);
   const std::string proof = server.Verify(GoodResponse(), &PasswordOf).value();
   const auto secret = ClusterSecret::FromBytes("0123456789abcdef0123").value();
+  const Credentials of_user = Signed({.owner = "alice", .max_ms = 1700000000000, .sequence = 3});
   return {
+      {piece(Kind::kClaims, of_user.tokens.at(kHdfsTokenKind).identifier),
+       piece(Kind::kClaims, of_user.tokens.at(kResourceManagerTokenKind).identifier)},
+      {piece(Kind::kWrapped, WrappedCall())},
       {piece(Kind::kResponse, GoodResponse()), piece(Kind::kGoodProof, ",a=b")},
       {piece(Kind::kChallenge, server.challenge() + std::string(1, '\0') + proof)},
       {piece(Kind::kCredentials, SerializeCredentials(credentials))},
