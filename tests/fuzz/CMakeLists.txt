@@ -32,6 +32,7 @@ endfunction()
 
 tusk_fuzzer(archive DEPS common_archive common_testing)
 tusk_fuzzer(avro DEPS cli_avro)
+tusk_fuzzer(block_access DEPS common_datatransfer common_testing)
 tusk_fuzzer(client_protocol SRCS ${PROJECT_SOURCE_DIR}/tests/durability/two_users.cc
                                  ${PROJECT_SOURCE_DIR}/tests/durability/namesystem_test_peer.cc
             DEPS namenode_rpc namenode_namesystem common_testing GTest::gmock)

@@ -28,7 +28,7 @@ Status CheckReplica(const Client& client, const LocatedBlock& block, const Datan
                     uint64_t seed) {
   const int64_t length = block.block.block.num_bytes;
   ASSIGN_OR_RETURN(const int64_t held,
-                   client.context->datanodes->VisibleLength(node.id, block.block));
+                   client.context->datanodes->VisibleLength(node.id, block.block, block.token));
   if (held != length) {
     return DataLossError("the replica has " + std::to_string(held) + " bytes, the block " +
                          std::to_string(length));

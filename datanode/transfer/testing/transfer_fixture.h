@@ -24,7 +24,8 @@ inline constexpr auto kErrorChecksum = TransferStatus::kErrorChecksum;
 // One DataNode's store and data port on a loopback address of its own.
 class Node {
  public:
-  explicit Node(const std::string& address)
+  explicit Node(const std::string& address,
+                const std::function<void(TransferContext*)>& configure = nullptr)
       : listener_(), bean_(metrics_.AddBean("DataNode", address)), transfer_metrics_(&bean_) {
     ReplicaStoreOptions options;
     options.volumes = {{dir_.File("data")}};
@@ -47,6 +48,7 @@ class Node {
       MutexLock lock(mu_);
       bad_.push_back(bad.datanode_uuid);
     };
+    if (configure) configure(&context);
     unix_path = dir_.File("dn.sock");
     server = XceiverServer::Listen({{address, 0}, unix_path}, &context).value();
     info.id.ip_addr = address;
