@@ -23,8 +23,10 @@ inline constexpr int32_t kSnapshotsLevel = 4;
 inline constexpr int32_t kMaintenanceLevel = 5;
 // From here on a version in the image may share the first blocks of the one before it.
 inline constexpr int32_t kSharedBlockListsLevel = 6;
+// From here on the log and the image hold tokens and revoked users.
+inline constexpr int32_t kTokensLevel = 7;
 // The highest that this program reads.
-inline constexpr int32_t kFeatureLevel = kSharedBlockListsLevel;
+inline constexpr int32_t kFeatureLevel = kTokensLevel;
 
 // The level from which a kind of edit may be logged, by its field number in EditOp: 300 to 399
 // belong to level 3, and so on.

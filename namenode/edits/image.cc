@@ -31,11 +31,12 @@ bool SplitKey(std::string_view versioned, std::string_view* key, int64_t* number
 }
 
 bool IsRecord(std::string_view key) {
-  return !key.empty() && (key[0] == static_cast<char>(ImageRecord::kInode) ||
-                          key[0] == static_cast<char>(ImageRecord::kRetry) ||
-                          key[0] == static_cast<char>(ImageRecord::kSnapshot) ||
-                          key[0] == static_cast<char>(ImageRecord::kVersion) ||
-                          key[0] == static_cast<char>(ImageRecord::kDatanode));
+  constexpr ImageRecord kTypes[] = {ImageRecord::kInode,    ImageRecord::kRetry,
+                                    ImageRecord::kDatanode, ImageRecord::kSnapshot,
+                                    ImageRecord::kToken,    ImageRecord::kRevokedUser,
+                                    ImageRecord::kVersion};
+  return !key.empty() &&
+         std::ranges::find(kTypes, static_cast<ImageRecord>(key[0])) != std::end(kTypes);
 }
 
 std::string EncodeNumber(int64_t number) {
@@ -64,7 +65,9 @@ StatusOr<ImageTag> ParseImageTag(const std::string& bytes) {
                          .txid = TxId(record.chain_txid()),
                          .salvaged = record.salvaged()},
                .next_snapshot = record.next_snapshot(),
-               .snapshot_records = record.snapshot_records()};
+               .snapshot_records = record.snapshot_records(),
+               .last_token_sequence = record.last_token_sequence(),
+               .token_records = record.token_records()};
   RETURN_IF_ERROR(CheckFeatureLevel(tag.feature_level));
   for (const auto& entry : record.maintenance()) {
     tag.decisions.maintenance[entry.uuid()] = {entry.until_ms(), entry.by_hosts_file()};
@@ -103,6 +106,8 @@ std::string EncodeImageTag(const ImageTag& tag) {
   }
   if (tag.next_snapshot != 0) record.set_next_snapshot(tag.next_snapshot);
   if (tag.snapshot_records != 0) record.set_snapshot_records(tag.snapshot_records);
+  if (tag.last_token_sequence != 0) record.set_last_token_sequence(tag.last_token_sequence);
+  if (tag.token_records != 0) record.set_token_records(tag.token_records);
   if (tag.chain.salvaged) record.set_salvaged(true);
   for (const SkippedIds& from : tag.skipped) {
     auto* const skipped = record.add_skipped();

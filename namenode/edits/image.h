@@ -1,4 +1,4 @@
-// The image: the newest durable state of every inode, retry entry and DataNode, in a KvStore.
+// The image: the newest durable state of every inode, retry entry, token and DataNode, in a KvStore.
 //
 // A checkpoint writes what changed since the one before, in synced batches of at most 4 MB; every
 // key ends in the checkpoint's number, the last batch sets the tag. Until the tag is there, a load
@@ -36,11 +36,13 @@
 namespace tusk::namenode {
 
 enum class ImageRecord : char {
-  kInode = 'i',     // key: inode id, big-endian
-  kRetry = 'r',     // key: client id (16 bytes), call id
-  kDatanode = 'd',  // key: uuid
-  kSnapshot = 's',  // key: its number, big-endian
-  kVersion = 'v',   // key: inode id, the last snapshot that it is valid for; big-endian
+  kInode = 'i',        // key: inode id, big-endian
+  kRetry = 'r',        // key: client id (16 bytes), call id
+  kDatanode = 'd',     // key: uuid
+  kSnapshot = 's',     // key: its number, big-endian
+  kToken = 't',        // key: its sequence number, big-endian
+  kRevokedUser = 'u',  // key: name, a zero byte
+  kVersion = 'v',      // key: inode id, the last snapshot that it is valid for; big-endian
 };
 
 struct ImageTag {
@@ -58,6 +60,8 @@ struct ImageTag {
   EditChain chain;
   int32_t next_snapshot = 0;
   int64_t snapshot_records = 0;  // snapshots and versions
+  int32_t last_token_sequence = 0;
+  int64_t token_records = 0;  // tokens and revoked users
 };
 
 inline constexpr std::string_view kImageTagKey = "T";

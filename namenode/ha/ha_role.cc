@@ -79,7 +79,7 @@ Status HaRole::CheckReady() const {
   if (state() == RoleState::kUnconfirmed) return Unconfirmed();
   if (deps_.namesystem->InManualSafeMode()) return InSafeMode(*deps_.namesystem);
   RETURN_IF_ERROR(CheckCanServe());
-  if (deps_.journal->reachable() && !follower_.cannot_read()) return Status::Ok();
+  if (CanReadLog()) return Status::Ok();
   return Refusal(
       "The NameNode reaches no majority of the JournalNodes, or cannot read them: see its log.");
 }

@@ -94,6 +94,8 @@ class HaRole {
   uint64_t turn() const { return turn_.load(std::memory_order_acquire); }
   // Whether the end of the log has been read since this NameNode last became a standby.
   bool caught_up() const { return follower_.end_reached(); }
+  // Whether edits of another NameNode would reach this standby.
+  bool CanReadLog() const { return deps_.journal->reachable() && !follower_.cannot_read(); }
   // Whether an active one that works should hand over to us; else why not. Beyond CheckCanServe that
   // takes a majority of the journals and, as in Hadoop, no safe mode of the operator's.
   Status CheckReady() const;

@@ -63,6 +63,15 @@ Status LoadDatanode(std::string_view value, NamespaceState* state) {
   return Status::Ok();
 }
 
+Status LoadToken(std::string_view value, TokenRegistry* tokens) {
+  proto::edits::TokenEntry entry;
+  if (!entry.ParseFromArray(value.data(), static_cast<int>(value.size()))) {
+    return DataLossError("the image holds an unreadable token");
+  }
+  tokens->Put(FromTokenEntry(entry));
+  return Status::Ok();
+}
+
 }  // namespace
 
 Checkpointer::Checkpointer(NamespaceState* state, Image* image, const Clock* clock, Duration slice)
@@ -126,7 +135,9 @@ void Checkpointer::Cut(TxId txid) {
           .decisions = state_->decisions,
           .chain = state_->chain,
           .next_snapshot = directory.snapshots().next_number(),
-          .snapshot_records = CountSnapshotRecords(directory)};
+          .snapshot_records = CountSnapshotRecords(directory),
+          .last_token_sequence = state_->tokens.last_sequence(),
+          .token_records = state_->tokens.record_count()};
   if (others_.empty()) others_.swap(snapshot_changes_);
   std::ranges::move(std::exchange(snapshot_changes_, {}), std::back_inserter(others_));
   // Dropped entries first: the same call may have come again since.
@@ -139,6 +150,23 @@ void Checkpointer::Cut(TxId txid) {
                          Encoded(DatanodeKey(uuid), EncodeDatanode(state_->datanodes.at(uuid))));
   }
   state_->changed_datanodes.clear();
+  EncodeChangedTokens();
+}
+
+void Checkpointer::EncodeChangedTokens() {
+  TokenRegistry& tokens = state_->tokens;
+  const TokenRegistry::Changes changes = tokens.TakeChanges();
+  for (const int32_t sequence : changes.tokens) {
+    Encoded record;
+    AppendBigEndian(&record.first, sequence);
+    if (const auto token = tokens.Find(sequence))
+      record.second = ToTokenEntry(*token).SerializeAsString();
+    others_.emplace_back(ImageRecord::kToken, std::move(record));
+  }
+  for (const std::string& user : changes.users) {
+    others_.emplace_back(ImageRecord::kRevokedUser,
+                         Encoded(user + '\0', tokens.IsRevoked(user) ? user : ""));
+  }
 }
 
 bool Checkpointer::EncodeSlice(std::vector<Encoded>* out) {
@@ -233,6 +261,11 @@ StatusOr<ImageTag> Checkpointer::Load(Image* image, NamespaceState* state) {
     if (type == ImageRecord::kInode) return LoadInode(key, value, &state->directory);
     if (type == ImageRecord::kRetry) return LoadRetry(key, value, &retries);
     if (type == ImageRecord::kDatanode) return LoadDatanode(value, state);
+    if (type == ImageRecord::kToken) return LoadToken(value, &state->tokens);
+    if (type == ImageRecord::kRevokedUser) {
+      state->tokens.SetRevoked(std::string(value), /*revoked=*/true);
+      return Status::Ok();
+    }
     RETURN_IF_ERROR(link());
     return type == ImageRecord::kSnapshot ? LoadSnapshot(key, value, &state->directory)
                                           : LoadVersion(key, value, &state->directory);
@@ -242,6 +275,11 @@ StatusOr<ImageTag> Checkpointer::Load(Image* image, NamespaceState* state) {
   state->directory.FinishSnapshots(tag.next_snapshot);
   if (CountSnapshotRecords(state->directory) != tag.snapshot_records) {
     return DataLossError("the image does not hold all that its tag says of snapshots");
+  }
+  state->tokens.FinishLoad(tag.last_token_sequence);
+  if (state->tokens.record_count() != tag.token_records) {
+    return DataLossError(
+        "the image does not hold all tokens and revoked users that its tag counts");
   }
   const Directory& directory = state->directory;
   if (directory.size() != tag.inodes || directory.sum_of_ids() != tag.sum_of_ids ||

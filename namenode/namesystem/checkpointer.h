@@ -73,6 +73,7 @@ class Checkpointer final : public DirectoryObserver {
   uint8_t DirtyMark() const { return static_cast<uint8_t>(1 + (generation_ & 1)); }
   uint8_t PendingMark() const { return static_cast<uint8_t>(2 - (generation_ & 1)); }
   void Encode(const Inode& inode);
+  void EncodeChangedTokens();
 
   NamespaceState* const state_;
   Image* const image_;
@@ -92,7 +93,7 @@ class Checkpointer final : public DirectoryObserver {
   // Since the last cut, in order. There may be millions, and a deque grows without moving them.
   std::deque<std::pair<ImageRecord, Encoded>> snapshot_changes_;
 
-  // Of the checkpoint under way. Retries, DataNodes, snapshots and versions are written at the end, and
+  // Of the checkpoint under way. All records but inodes are written at the end, and
   // kept until that has succeeded.
   ImageTag tag_;
   std::deque<std::pair<ImageRecord, Encoded>> others_;

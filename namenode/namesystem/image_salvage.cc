@@ -159,7 +159,7 @@ StatusOr<std::optional<ImageTag>> SalvageImage(Image* damaged, Image* to, const 
                                                std::vector<std::string>* lost) {
   Tree tree(owner, group, lost);
   std::optional<ImageTag> tag;
-  int64_t inodes = 0, snapshot_records = 0;
+  int64_t inodes = 0, snapshot_records = 0, token_records = 0;
   RETURN_IF_ERROR(to->Begin());
   Status written;
   const Status read = damaged->Salvage(
@@ -168,6 +168,7 @@ StatusOr<std::optional<ImageTag>> SalvageImage(Image* damaged, Image* to, const 
           if (!tree.Keeps(type, key, value)) return Status::Ok();
           ++snapshot_records;
         }
+        if (type == ImageRecord::kToken || type == ImageRecord::kRevokedUser) ++token_records;
         if (type != ImageRecord::kInode) return written = to->Put(type, key, value);
         ++inodes;
         tree.Add(key, value);
@@ -184,6 +185,10 @@ StatusOr<std::optional<ImageTag>> SalvageImage(Image* damaged, Image* to, const 
         "snapshots are not whole: " + std::to_string(tag->snapshot_records - snapshot_records) +
         " of their records are lost");
   }
+  if (tag.has_value() && token_records != tag->token_records) {
+    lost->push_back(
+        "tokens or revocations are lost: check `tusk token list`, and revoke users again");
+  }
   if (tree.empty() && !tag.has_value()) return tag;
   if (!tag.has_value()) lost->push_back("the image's tag is lost: it may be older than it should");
   ImageTag made;
@@ -195,11 +200,14 @@ StatusOr<std::optional<ImageTag>> SalvageImage(Image* damaged, Image* to, const 
             .feature_level = tag->feature_level,
             .decisions = tag->decisions,
             .chain = tag->chain,
-            .next_snapshot = tag->next_snapshot};
+            .next_snapshot = tag->next_snapshot,
+            .last_token_sequence = tag->last_token_sequence};
   }
   made.snapshot_records = snapshot_records;
   if (snapshot_records > 0)
     made.feature_level = std::max(made.feature_level, kSharedBlockListsLevel);
+  made.token_records = token_records;
+  if (token_records > 0) made.feature_level = std::max(made.feature_level, kTokensLevel);
   tree.Mend(tag.has_value() ? tag->last_inode : kRootInodeId);
   RETURN_IF_ERROR(tree.Write(to, &made));
   made.last_block = std::max(made.last_block, kLastReservedBlockId);

@@ -1,7 +1,7 @@
 // All that an edit can change, and what the image holds: one value, filled by load and replay, then
 // changed by live operations through the same code (apply.h).
 //
-// Threads: not thread-safe but for the leases (the namesystem's lock).
+// Threads: not thread-safe but for the leases and the tokens (the namesystem's lock).
 #pragma once
 
 #include <map>
@@ -17,6 +17,7 @@
 #include "namenode/namesystem/directory.h"
 #include "namenode/namesystem/lease_manager.h"
 #include "namenode/namesystem/retry_cache.h"
+#include "namenode/namesystem/token_registry.h"
 
 namespace tusk::namenode {
 
@@ -38,6 +39,7 @@ struct NamespaceState {
   Directory directory;
   LeaseManager leases;
   RetryCache retries;
+  TokenRegistry tokens;
   std::map<std::string, DatanodeId> datanodes;  // by uuid
   std::vector<std::string> changed_datanodes;   // since the last checkpoint
 

@@ -22,6 +22,7 @@ OpContext::OpContext(NamesystemOptions options, Parts parts)
       blocks_(parts.blocks),
       datanodes_(parts.datanodes),
       leases_(&state.leases),
+      tokens_(&state.tokens),
       disk_(parts.journal, std::move(parts.disk_space), options_.reserved_bytes),
       events_(options_.event_limits),
       edit_events_(&state.directory, &events_) {}

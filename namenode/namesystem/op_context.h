@@ -48,10 +48,11 @@ class OpContext {
   const NamesystemOptions& options() const { return options_; }
   const Clock& clock() const { return *clock_; }
   int64_t NowMs() const { return clock_->WallMillis(); }
-  // These three have locks of their own.
+  // These four have locks of their own.
   BlockManager& blocks() const { return *blocks_; }
   DatanodeManager& datanodes() const { return *datanodes_; }
   LeaseManager& leases() const { return *leases_; }
+  const TokenRegistry& tokens() const { return *tokens_; }
 
   // ---- paths and permissions ---------------------------------------------------------------------
 
@@ -155,6 +156,7 @@ class OpContext {
   BlockManager* const blocks_;
   DatanodeManager* const datanodes_;
   LeaseManager* const leases_;
+  const TokenRegistry* const tokens_;
 
   DiskWatch disk_;
   std::unique_ptr<journal::EditLog> edit_log_;  // constant once the image is loaded

@@ -5,7 +5,6 @@
 #include "namenode/rpc/service_methods.h"
 #include "proto/hadoop/client_namenode_admin.pb.h"
 #include "proto/hadoop/refresh.pb.h"
-#include "proto/hadoop/security.pb.h"
 #include "proto/tusk/recovery_admin.pb.h"
 
 namespace tusk::namenode {
@@ -127,11 +126,6 @@ void AddOnTheWay(const HaRole* role, CallTable* table) {
                                                            : proto::ha::STANDBY);
         return Status::Ok();
       });
-  // Without security there are no delegation tokens: the answer carries none.
-  table->Add<proto::common::GetDelegationTokenRequestProto,
-             proto::common::GetDelegationTokenResponseProto>(
-      {"getDelegationToken", CallKind::kIdempotent},
-      [](const Caller&, const auto&, auto*) { return Status::Ok(); });
   // No encryption zones, no erasure coding.
   table->Add<ListEncryptionZonesRequestProto, ListEncryptionZonesResponseProto>(
       {"listEncryptionZones", CallKind::kRead, "listEncryptionZones"},

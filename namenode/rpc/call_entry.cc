@@ -113,9 +113,17 @@ void CallEntry::Audit(const RpcCall& call, bool allowed) const {
   if (const auto found = entries_.find(call.method()); found != entries_.end()) {
     const CallTable::Entry& entry = found->second;
     if (!entry.operation.audited_as.empty()) event.command = entry.operation.audited_as;
-    event.paths = entry.paths(call.request());
+    const auto paths_of =
+        entry.operation.subject_of != nullptr ? entry.operation.subject_of : entry.paths;
+    event.paths = paths_of(call.request());
   }
   deps_.audit(event);
+}
+
+void CallEntry::AuditUnixLogin(const std::string& account, bool allowed) const {
+  if (deps_.audit == nullptr) return;
+  const RpcCall call(RpcPeer{.user = {.name = account}, .host = "127.0.0.1"});
+  deps_.audit({.allowed = allowed, .call = call, .command = "unixLogin"});
 }
 
 // Secure mode records every denial, also for a method that is not audited otherwise.

@@ -82,6 +82,8 @@ class CallEntry {
                                  const std::string& command, const std::string& path,
                                  const std::function<Status(const Caller&)>& check) const;
 
+  void AuditUnixLogin(const std::string& account, bool allowed) const;
+
   void Stop() { stopped_ = true; }
 
  private:

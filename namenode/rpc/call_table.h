@@ -31,6 +31,12 @@ enum class CallKind : uint8_t {
   kAtMostOnce,  // It writes, and the retry cache gives a second copy the first one's answer.
 };
 
+// What an audit line names. Either may be empty.
+struct CallPaths {
+  std::string source;
+  std::string target;
+};
+
 struct Operation {
   std::string method;
   CallKind kind = CallKind::kRead;
@@ -38,12 +44,8 @@ struct Operation {
   RpcRun run = RpcRun::kInline;
   // Replaces `kind` for a method whose kind depends on what is asked.
   CallKind (*kind_of)(const google::protobuf::MessageLite& request) = nullptr;
-};
-
-// What an audit line names. Either may be empty.
-struct CallPaths {
-  std::string source;
-  std::string target;
+  // What the audit line names, for a method that is not about paths.
+  CallPaths (*subject_of)(const google::protobuf::MessageLite& request) = nullptr;
 };
 
 // Only a call that runs at most once carries its identity into the log.

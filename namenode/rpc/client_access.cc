@@ -5,11 +5,11 @@ namespace tusk::namenode {
 
 void DeclareClientAccess(CallTable* table) {
   // These reveal nothing about anybody's files.
-  table->Allow(Access::kUser, {"getServerDefaults", "getFsStats", "getFsReplicatedBlockStats",
-                               "getFsECBlockGroupStats", "getHAServiceState", "msync",
-                               "upgradeStatus", "getDelegationToken", "getDataEncryptionKey",
-                               "getStoragePolicies", "listEncryptionZones", "getEZForPath",
-                               "getErasureCodingPolicies", "getErasureCodingPolicy"});
+  table->Allow(Access::kUser,
+               {"getServerDefaults", "getFsStats", "getFsReplicatedBlockStats",
+                "getFsECBlockGroupStats", "getHAServiceState", "msync", "upgradeStatus",
+                "getDataEncryptionKey", "getStoragePolicies", "listEncryptionZones", "getEZForPath",
+                "getErasureCodingPolicies", "getErasureCodingPolicy"});
   // Only the superuser may do more than ask.
   table->Allow(Access::kUser, {"setSafeMode"});
 

@@ -15,6 +15,7 @@ CallTable ClientNamenodeCalls(Namesystem* namesystem, const HaRole* role,
   AddStorageMethods(namesystem, &table);
   AddEventMethods(namesystem, &table);
   AddWorkerMethods(namesystem, &table);
+  AddTokenMethods(namesystem, &table);
   AddRefusedMethods(&table);
   DeclareClientAccess(&table);
   return table;

@@ -29,7 +29,9 @@ void AddRefusedMethods(CallTable* table) {
                          "listCacheDirectives"});
   refuse("symbolic links", {"createSymlink", "getLinkTarget"});
   refuse("storage tiers", {"satisfyStoragePolicy"});
-  refuse("delegation tokens", {"renewDelegationToken", "cancelDelegationToken"});
+  if (table->security() == nullptr) {
+    refuse("delegation tokens", {"renewDelegationToken", "cancelDelegationToken"});
+  }
 }
 
 }  // namespace tusk::namenode

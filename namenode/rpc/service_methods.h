@@ -16,6 +16,7 @@ void AddInspectionMethods(Namesystem* namesystem, CallTable* table);
 void AddStorageMethods(Namesystem* namesystem, CallTable* table);
 void AddEventMethods(Namesystem* namesystem, CallTable* table);
 void AddWorkerMethods(Namesystem* namesystem, CallTable* table);
+void AddTokenMethods(Namesystem* namesystem, CallTable* table);
 void AddRefusedMethods(CallTable* table);
 void DeclareClientAccess(CallTable* table);
 

@@ -6,6 +6,7 @@
 #include "common/base/log.h"
 #include "common/config/core_keys.h"
 #include "common/config/hdfs_keys.h"
+#include "common/config/security_keys.h"
 #include "common/io/directory_mode.h"
 #include "common/net/own_host.h"
 #include "common/security/user.h"
@@ -207,6 +208,17 @@ Status ReadWeb(const Configuration& conf, NamenodeOptions* out) {
   return Status::Ok();
 }
 
+// `out` has the options of the namesystem already.
+Status ReadSecurity(const Configuration& conf, NamenodeOptions* out) {
+  ASSIGN_OR_RETURN(const bool secure, conf.Get(keys::kSecureMode));
+  if (!secure) return Status::Ok();
+  ASSIGN_OR_RETURN(out->unix_login, conf.Get(keys::kUnixLogin));
+  if (out->namesystem.permissions_enabled) return Status::Ok();
+  return InvalidArgumentError(
+      "dfs.permissions.enabled=false would make every user of this secure cluster a superuser: "
+      "remove that key");
+}
+
 }  // namespace
 
 StatusOr<NamenodeOptions> NamenodeOptions::FromConfiguration(const Configuration& for_all) {
@@ -231,6 +243,7 @@ StatusOr<NamenodeOptions> NamenodeOptions::FromConfiguration(const Configuration
   RETURN_IF_ERROR(Number(conf, keys::kNameNodeHandlers, &options.slow_threads));
   ASSIGN_OR_RETURN(options.max_frame_bytes, conf.Get(keys::kIpcMaxDataLength));
   RETURN_IF_ERROR(ReadNamesystem(conf, &options.namesystem));
+  RETURN_IF_ERROR(ReadSecurity(conf, &options));
   RETURN_IF_ERROR(ReadWeb(conf, &options));
   RETURN_IF_ERROR(ReadBlocks(conf, &options.blocks));
   RETURN_IF_ERROR(ReadDatanodes(conf, &options.datanodes));

@@ -33,6 +33,7 @@ struct NamenodeOptions {
   WebOptions web;
   HostPort link_bind;
   std::string cluster_secret_file;
+  bool unix_login = false;  // tusk.security.unix-login, in secure mode
   GroupMappingOptions groups;
   ProxyUsers proxy_users;           // hadoop.proxyuser.*
   bool answers_carry_txid = false;  // dfs.namenode.state.context.enabled

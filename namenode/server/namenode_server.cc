@@ -35,7 +35,9 @@
 #include "namenode/server/execute_again.h"
 #include "namenode/server/live_settings.h"
 #include "namenode/server/open_journal.h"
+#include "namenode/server/token_monitor.h"
 #include "namenode/server/trash_emptier.h"
+#include "namenode/server/unix_login_server.h"
 #include "namenode/web/namenode_beans.h"
 #include "namenode/web/namenode_pages.h"
 
@@ -127,9 +129,7 @@ class NamenodeServer::Parts final : public LogGate {
   Status Start() {
     started_ms_ = clock_->WallMillis();
     ASSIGN_OR_RETURN(ClusterSecret secret, ClusterSecret::Load(options_.cluster_secret_file));
-    const auto check_token = [](const TokenClaims& claims) {
-      return InvalidTokenError(claims, "is unknown");
-    };
+    const auto check_token = [this](const TokenClaims& claims) { return tokens_->Check(claims); };
     ASSIGN_OR_RETURN(security_, ServerSecurity::Open(options_.configuration, check_token));
     if (security_ != nullptr) {
       ASSIGN_OR_RETURN(options_.namesystem.block_tokens,
@@ -144,12 +144,15 @@ class NamenodeServer::Parts final : public LogGate {
     }
     RETURN_IF_ERROR(Load(secret));
     RETURN_IF_ERROR(StartRpc());
+    RETURN_IF_ERROR(StartLogins());
     RETURN_IF_ERROR(StartLink(std::move(secret)));
     return StartWeb();
   }
 
   void Stop() {
     if (std::exchange(stopped_, true)) return;
+    unix_logins_.reset();
+    if (tokens_ != nullptr) tokens_->Stop();
     if (health_ != nullptr) health_->Stop();
     if (peers_ != nullptr) peers_->Stop();
     if (calls_ != nullptr) calls_->Stop();
@@ -260,6 +263,7 @@ class NamenodeServer::Parts final : public LogGate {
     trash_ = std::make_unique<TrashEmptier>(options_.trash, namesystem_.get(), clock_, &timer_,
                                             &background_);
     trash_->Start();
+    tokens_ = std::make_unique<TokenMonitor>(namesystem_.get(), role_.get(), &timer_, &role_pool_);
     const NamesystemCounts counts = namesystem_->Counts();
     LOG_INFO("namespace loaded dir={} cluster={} pool={} inodes={} blocks={} txid={} ms={}",
              options_.name_dir, storage_->info().cluster_id, storage_->info().block_pool_id,
@@ -429,6 +433,22 @@ class NamenodeServer::Parts final : public LogGate {
     return rpc_->Start();
   }
 
+  Status StartLogins() {
+    if (security_ == nullptr) {
+      LOG_INFO(
+          "this cluster is not secure: anybody who can reach {}:{} can act as any user; "
+          "tusk.security.enabled changes that",
+          options_.rpc_bind.host, rpc_->port());
+    }
+    if (!options_.unix_login) return Status::Ok();
+    const UnixLoginServer::Dependencies dependencies{.namesystem = namesystem_.get(),
+                                                     .gate = gate_.get(),
+                                                     .calls = calls_.get(),
+                                                     .security = security_.get()};
+    ASSIGN_OR_RETURN(unix_logins_, UnixLoginServer::Start(rpc_->port(), dependencies));
+    return Status::Ok();
+  }
+
   Status StartLink(ClusterSecret secret) {
     RETURN_IF_ERROR(link_->LoadHosts());
     GrpcServices services;
@@ -516,7 +536,9 @@ class NamenodeServer::Parts final : public LogGate {
   std::unique_ptr<PeerWatch> peers_;
   std::unique_ptr<HealthMonitor> health_;
   std::unique_ptr<TrashEmptier> trash_;
+  std::unique_ptr<TokenMonitor> tokens_;
   std::unique_ptr<CallEntry> calls_;
+  std::unique_ptr<UnixLoginServer> unix_logins_;
   std::unique_ptr<RpcServer> rpc_;
   std::unique_ptr<GrpcServer> link_server_;
   std::unique_ptr<HttpServer> http_;

@@ -19,11 +19,11 @@ char* VariableOr(const char* name, const char* fallback) {
 }
 
 passwd OwnEntry() {
-  return {.pw_name = VariableOr("USER", tusk::yarnlite::kJobAccount),
+  return {.pw_name = VariableOr("USER", tusk::kJobAccount),
           .pw_passwd = const_cast<char*>("x"),
           .pw_uid = getuid(),
           .pw_gid = getgid(),
-          .pw_gecos = const_cast<char*>(tusk::yarnlite::kJobAccount),
+          .pw_gecos = const_cast<char*>(tusk::kJobAccount),
           .pw_dir = VariableOr("HOME", "/nonexistent"),
           .pw_shell = const_cast<char*>("/bin/sh")};
 }
