@@ -12,6 +12,7 @@ bool RepeatedCalls::IsSuperseded(const CallCopy& copy) {
   if (!is_repetition && !any_) return false;
   std::string key = RetryCache::Key(copy.client_id, copy.call_id);
   if (key.empty()) return false;
+  key += copy.user;
   MutexLock lock(mu_);
   if (const auto known = retry_counts_.find(key); known != retry_counts_.end()) {
     known->second = std::max(known->second, copy.retry_count);

@@ -22,6 +22,7 @@ struct CallCopy {
   std::string_view client_id;  // Without one, copies cannot be recognized.
   int32_t call_id = -1;
   int32_t retry_count = -1;  // 0 in the first copy; negative if the client does not count
+  std::string_view user;     // One user's call never supersedes another's.
 };
 
 class RepeatedCalls {

@@ -14,6 +14,13 @@ InodeId FileId(uint64_t id) {
   return InodeId(static_cast<int64_t>(id));
 }
 
+template <class Request>
+auto WriterArgs(const Caller& caller, const Request& in) {
+  auto args = FromProto(in);
+  args.client_name = LeaseHolder(caller, args.client_name);
+  return args;
+}
+
 // A call that the namesystem may hold; `put` fills the response.
 template <class Result, class Call, class Put>
 HeldCall<Result> Held(const Call& call, Put put) {
@@ -44,15 +51,16 @@ void AddWriting(Namesystem* ns, CallTable* table) {
               "erasure coding and storage policies at create are not supported yet",
               Reason::kUnsupportedOperation);
         }
-        ASSIGN_OR_RETURN(const FileStatus status, ops::Create(*ns, caller, FromProto(in)));
+        ASSIGN_OR_RETURN(const FileStatus status, ops::Create(*ns, caller, WriterArgs(caller, in)));
         ToProto(status, out->mutable_fs());
         return Status::Ok();
       });
   table->Add<AppendRequestProto, AppendResponseProto>(
       {"append", CallKind::kAtMostOnce, "append"},
       [ns](const Caller& caller, const auto& in, auto* out) -> Status {
-        ASSIGN_OR_RETURN(const AppendResult result,
-                         ops::Append(*ns, caller, in.src(), in.clientname(), in.flag()));
+        ASSIGN_OR_RETURN(
+            const AppendResult result,
+            ops::Append(*ns, caller, in.src(), LeaseHolder(caller, in.clientname()), in.flag()));
         // A block without locations was not reopened.
         if (result.last_block && !result.last_block->locations.empty()) {
           PutWritersBlock(*ns, caller.user.name, *result.last_block, BlockAccess::kWrite,
@@ -68,20 +76,22 @@ void AddWriting(Namesystem* ns, CallTable* table) {
         const auto put = [ns, user = caller.user.name](const LocatedBlock& block, auto* out) {
           PutWritersBlock(*ns, user, block, BlockAccess::kWrite, out->mutable_block());
         };
-        ops::AddBlock(*ns, caller, FromProto(call.request()), Held<LocatedBlock>(call, put));
+        ops::AddBlock(*ns, caller, WriterArgs(caller, call.request()),
+                      Held<LocatedBlock>(call, put));
       });
   table->AddAsync<CompleteRequestProto, CompleteResponseProto>(
       {"complete", CallKind::kIdempotent}, [ns](const Caller& caller, auto call) {
         const CompleteRequestProto& in = call.request();
         std::optional<ExtendedBlock> last;
         if (in.has_last()) last = FromProto(in.last());
-        ops::Complete(*ns, caller, in.src(), in.clientname(), last, FileId(in.fileid()),
+        ops::Complete(*ns, caller, in.src(), LeaseHolder(caller, in.clientname()), last,
+                      FileId(in.fileid()),
                       Held<bool>(call, [](bool closed, auto* out) { out->set_result(closed); }));
       });
   table->Add<AbandonBlockRequestProto, AbandonBlockResponseProto>(
       {"abandonBlock", CallKind::kIdempotent}, [ns](const Caller& caller, const auto& in, auto*) {
-        return ops::AbandonBlock(*ns, caller, FromProto(in.b()), in.src(), in.holder(),
-                                 FileId(in.fileid()));
+        return ops::AbandonBlock(*ns, caller, FromProto(in.b()), in.src(),
+                                 LeaseHolder(caller, in.holder()), FileId(in.fileid()));
       });
   table->Add<TruncateRequestProto, TruncateResponseProto>(
       {"truncate", CallKind::kAtMostOnce, "truncate"},
@@ -90,7 +100,7 @@ void AddWriting(Namesystem* ns, CallTable* table) {
         if (in.has_tusk_if_length()) if_length = in.tusk_if_length();
         ASSIGN_OR_RETURN(const bool closed,
                          ops::Truncate(*ns, caller, in.src(), static_cast<int64_t>(in.newlength()),
-                                       in.clientname(), if_length));
+                                       LeaseHolder(caller, in.clientname()), if_length));
         out->set_result(closed);
         return Status::Ok();
       });
@@ -101,8 +111,8 @@ void AddWriting(Namesystem* ns, CallTable* table) {
       });
   table->Add<FsyncRequestProto, FsyncResponseProto>(
       {"fsync", CallKind::kIdempotent}, [ns](const Caller& caller, const auto& in, auto*) {
-        return ops::Fsync(*ns, caller, in.src(), in.client(), in.lastblocklength(),
-                          FileId(in.fileid()));
+        return ops::Fsync(*ns, caller, in.src(), LeaseHolder(caller, in.client()),
+                          in.lastblocklength(), FileId(in.fileid()));
       });
 }
 
@@ -111,16 +121,16 @@ void AddPipelines(Namesystem* ns, CallTable* table) {
       {"getAdditionalDatanode", CallKind::kIdempotent},
       [ns](const Caller& caller, const auto& in, auto* out) -> Status {
         ASSIGN_OR_RETURN(const LocatedBlock block,
-                         ops::GetAdditionalDatanode(*ns, caller, FromProto(in)));
+                         ops::GetAdditionalDatanode(*ns, caller, WriterArgs(caller, in)));
         PutWritersBlock(*ns, caller.user.name, block, BlockAccess::kCopy, out->mutable_block());
         return Status::Ok();
       });
   table->Add<UpdateBlockForPipelineRequestProto, UpdateBlockForPipelineResponseProto>(
       {"updateBlockForPipeline", CallKind::kIdempotent},
       [ns](const Caller& caller, const auto& in, auto* out) -> Status {
-        ASSIGN_OR_RETURN(
-            const LocatedBlock block,
-            ops::UpdateBlockForPipeline(*ns, caller, FromProto(in.block()), in.clientname()));
+        ASSIGN_OR_RETURN(const LocatedBlock block,
+                         ops::UpdateBlockForPipeline(*ns, caller, FromProto(in.block()),
+                                                     LeaseHolder(caller, in.clientname())));
         PutWritersBlock(*ns, caller.user.name, block, BlockAccess::kWrite, out->mutable_block());
         return Status::Ok();
       });
@@ -128,8 +138,8 @@ void AddPipelines(Namesystem* ns, CallTable* table) {
       {"updatePipeline", CallKind::kAtMostOnce}, [ns](const Caller& caller, const auto& in, auto*) {
         std::vector<DatanodeId> nodes;
         for (const auto& node : in.newnodes()) nodes.push_back(FromProto(node));
-        return ops::UpdatePipeline(*ns, caller, in.clientname(), FromProto(in.oldblock()),
-                                   FromProto(in.newblock()), nodes,
+        return ops::UpdatePipeline(*ns, caller, LeaseHolder(caller, in.clientname()),
+                                   FromProto(in.oldblock()), FromProto(in.newblock()), nodes,
                                    {in.storageids().begin(), in.storageids().end()});
       });
   table->Add<ReportBadBlocksRequestProto, ReportBadBlocksResponseProto>(
@@ -168,13 +178,15 @@ void AddLeasesAndReads(Namesystem* ns, CallTable* table) {
         return Status::Ok();
       });
   table->Add<RenewLeaseRequestProto, RenewLeaseResponseProto>(
-      {"renewLease", CallKind::kIdempotent},
-      [ns](const Caller&, const auto& in, auto*) { return ops::RenewLease(*ns, in.clientname()); });
+      {"renewLease", CallKind::kIdempotent}, [ns](const Caller& caller, const auto& in, auto*) {
+        return ops::RenewLease(*ns, LeaseHolder(caller, in.clientname()));
+      });
   table->Add<RecoverLeaseRequestProto, RecoverLeaseResponseProto>(
       {"recoverLease", CallKind::kIdempotent},
       [ns](const Caller& caller, const auto& in, auto* out) -> Status {
-        ASSIGN_OR_RETURN(const bool closed,
-                         ops::RecoverLease(*ns, caller, in.src(), in.clientname()));
+        ASSIGN_OR_RETURN(
+            const bool closed,
+            ops::RecoverLease(*ns, caller, in.src(), LeaseHolder(caller, in.clientname())));
         out->set_result(closed);
         return Status::Ok();
       });

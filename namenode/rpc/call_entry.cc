@@ -142,7 +142,8 @@ RpcProtocol::Handler CallEntry::Audited(const Operation& operation,
 
 RpcProtocol::Handler CallEntry::NewestCopyOnly(RpcProtocol::Handler run) {
   return [this, run = std::move(run)](const std::shared_ptr<RpcCall>& call) {
-    if (!repeated_.IsSuperseded({call->client_id(), call->call_id(), call->retry_count()})) {
+    if (!repeated_.IsSuperseded(
+            {call->client_id(), call->call_id(), call->retry_count(), call->user().name})) {
       return run(call);
     }
     call->SkipReplyGate();

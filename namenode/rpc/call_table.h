@@ -48,11 +48,12 @@ struct Operation {
   CallPaths (*subject_of)(const google::protobuf::MessageLite& request) = nullptr;
 };
 
-// Only a call that runs at most once carries its identity into the log.
-inline Caller CallerOf(const RpcCall& call, CallKind kind = CallKind::kRead) {
-  if (kind != CallKind::kAtMostOnce) return {call.user(), call.peer().host};
-  return {call.user(), call.peer().host, call.client_id(), call.call_id()};
-}
+// Only a call that runs at most once carries its identity into the log. In secure mode the client id
+// depends on the user, so that nobody gets or spoils the answer to another user's call.
+Caller CallerOf(const RpcCall& call, CallKind kind = CallKind::kRead);
+// The name under which a client holds leases. Clients choose their names, and errors reveal them. So in
+// secure mode "@USER" is appended, and no other user can pass for the holder.
+std::string LeaseHolder(const Caller& caller, const std::string& client_name);
 
 class CallTable {
  public:

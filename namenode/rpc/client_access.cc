@@ -13,7 +13,7 @@ void DeclareClientAccess(CallTable* table) {
   // Only the superuser may do more than ask.
   table->Allow(Access::kUser, {"setSafeMode"});
 
-  // These check the permissions of a path.
+  // These check permissions.
   table->Allow(Access::kOwner, {"getFileInfo", "getFileLinkInfo", "getLocatedFileInfo",
                                 "getBlockLocations", "getListing", "getBatchedListing",
                                 "getContentSummary", "getQuotaUsage", "isFileClosed", "checkAccess",

@@ -126,7 +126,8 @@ void AddChanges(Namesystem* ns, CallTable* table) {
   table->Add<DeleteRequestProto, DeleteResponseProto>(
       {"delete", CallKind::kAtMostOnce, "delete"},
       [ns](const Caller& caller, const auto& in, auto* out) {
-        return PutResult(ops::Delete(*ns, caller, in.src(), in.recursive(), in.tusk_if_leased_by()),
+        return PutResult(ops::Delete(*ns, caller, in.src(), in.recursive(),
+                                     LeaseHolder(caller, in.tusk_if_leased_by())),
                          out);
       });
   table->Add<SetReplicationRequestProto, SetReplicationResponseProto>(

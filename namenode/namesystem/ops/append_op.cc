@@ -44,7 +44,7 @@ StatusOr<AppendResult> RetriedAppend(const OpContext& ns, const Caller& caller,
   if (file == nullptr) {
     return NotFoundError("the file was deleted since", Reason::kFileNotFound);
   }
-  // The answer gets a block token, and the retry cache does not know whose call it was.
+  // The answer gets a block token, and the permissions may have changed since.
   if (ns.options().block_tokens != nullptr) {
     RETURN_IF_ERROR(ns.Checker(caller).CheckInode(*file, FsAction::kWrite));
   }

@@ -1,6 +1,7 @@
 // updateBlockForPipeline, updatePipeline, reportBadBlocks: a writer's pipeline has lost a node.
 #include <set>
 
+#include "common/base/log.h"
 #include "namenode/namesystem/arguments.h"
 #include "namenode/namesystem/ops/edit_parts.h"
 #include "namenode/namesystem/ops/shared.h"
@@ -35,10 +36,6 @@ Status CheckPipeline(const OpContext& ns, const std::vector<DatanodeId>& nodes,
 // Blocks of files that the caller may read; unknown ones pass, they are ignored later.
 Status CheckBadBlocks(const OpContext& ns, const Caller& caller,
                       const std::vector<LocatedBlock>& blocks) {
-  size_t replicas = 0;
-  for (const LocatedBlock& block : blocks) replicas += block.locations.size();
-  RETURN_IF_ERROR(CheckListed("bad blocks", blocks.size()));
-  RETURN_IF_ERROR(CheckListed("bad replicas", replicas));
   ReaderLock lock(ns.mu);
   const PermissionChecker checker = ns.Checker(caller);
   for (const LocatedBlock& block : blocks) {
@@ -49,6 +46,15 @@ Status CheckBadBlocks(const OpContext& ns, const Caller& caller,
     if (file != nullptr) RETURN_IF_ERROR(checker.CheckInode(*file, FsAction::kRead));
   }
   return Status::Ok();
+}
+
+bool OwnsBlock(const OpContext& ns, const Caller& caller, const ExtendedBlock& block) {
+  if (!CheckBlockPool(ns, block).ok()) return false;
+  ReaderLock lock(ns.mu);
+  if (ns.Checker(caller).is_superuser()) return true;
+  const auto view = ns.blocks().View(block.block.id);
+  const Inode* file = view.ok() ? ns.state.directory.Find(view->inode) : nullptr;
+  return file != nullptr && ns.state.directory.AccessOf(*file).owner == caller.user.name;
 }
 
 }  // namespace
@@ -113,8 +119,21 @@ Status UpdatePipeline(OpContext& ns, const Caller& caller, const std::string& cl
 
 Status ReportBadBlocks(OpContext& ns, const Caller& caller,
                        const std::vector<LocatedBlock>& blocks) {
-  RETURN_IF_ERROR(CheckBadBlocks(ns, caller, blocks));
+  size_t replicas = 0;
+  for (const LocatedBlock& block : blocks) replicas += block.locations.size();
+  RETURN_IF_ERROR(CheckListed("bad blocks", blocks.size()));
+  RETURN_IF_ERROR(CheckListed("bad replicas", replicas));
+  const bool secure = caller.user.method != AuthMethod::kSimple;
+  if (!secure) RETURN_IF_ERROR(CheckBadBlocks(ns, caller, blocks));
   for (const LocatedBlock& block : blocks) {
+    // Otherwise any reader could have all replicas of a shared file marked as corrupt.
+    if (secure && !OwnsBlock(ns, caller, block.block)) {
+      LOG_WARN(
+          "a reader reports a corrupt replica; to have it replaced, read the file as its owner "
+          "block={} reader={}",
+          BlockName(block.block.block), caller.user.name);
+      return Status::Ok();
+    }
     for (size_t i = 0; i < block.locations.size(); ++i) {
       const std::string storage = i < block.storage_ids.size() ? block.storage_ids[i] : "";
       ns.blocks().ReportBad(block.block.block, block.locations[i].id.uuid, storage,
