@@ -1,8 +1,8 @@
 tusk_library(cli_command SRCS command.cc option_parser.cc python.cc s3_commands.cc DEPS common_config common_base)
-tusk_library(cli_web SRCS web_addresses.cc DEPS client common_config common_net common_base)
+tusk_library(cli_web SRCS web_addresses.cc web_login.cc DEPS client common_config common_net common_base)
 tusk_library(cli_admin SRCS admin_connection.cc DEPS client common_rpc_hdfs_admin common_config common_net common_base)
 tusk_folders(commands)
-tusk_program(tusk SRCS tusk_main.cc help.cc DEPS cli_command cli_bench cli_chaos cli_cluster cli_dfs cli_dfsadmin cli_doctor cli_fsck cli_haadmin cli_hdfs cli_job cli_token cli_workers cli_yarn)
+tusk_program(tusk SRCS tusk_main.cc help.cc DEPS cli_command cli_bench cli_chaos cli_cluster cli_dfs cli_dfsadmin cli_doctor cli_fsck cli_haadmin cli_hdfs cli_job cli_pages cli_token cli_workers cli_yarn)
 # Hadoop's names of the same program.
 set(scripts hive start-dfs.sh start-yarn.sh start-all.sh stop-dfs.sh stop-yarn.sh stop-all.sh)
 set_property(TARGET tusk PROPERTY TUSK_SCRIPTS ${scripts})

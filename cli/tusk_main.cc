@@ -28,6 +28,7 @@
 #include "cli/commands/haadmin/haadmin_command.h"
 #include "cli/commands/hdfs/hdfs_commands.h"
 #include "cli/commands/job/job_command.h"
+#include "cli/commands/pages/pages_command.h"
 #include "cli/commands/token/token_command.h"
 #include "cli/commands/workers/worker_commands.h"
 #include "cli/commands/yarn/yarn_command.h"
@@ -46,6 +47,7 @@ void AddAllCommands(CommandTable* table) {
   AddDfsCommands(table);
   AddDfsAdminCommands(table);
   AddFsckCommands(table);
+  AddPagesCommand(table);
   AddHaAdminCommands(table);
   AddHdfsCommands(table);
   AddWorkerCommands(table);

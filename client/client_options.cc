@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "client/webhdfs_client.h"
 #include "common/base/text.h"
 #include "common/config/configuration.h"
 #include "common/config/core_keys.h"
@@ -144,7 +145,7 @@ StatusOr<ClientOptions> ReadClientOptions(const Configuration& configuration,
     ASSIGN_OR_RETURN(text, configuration.Get(keys::kDefaultFs));
   }
   ASSIGN_OR_RETURN(const UriParts parts, ParseUri(text));
-  const bool over_http = parts.scheme == "webhdfs";
+  const bool over_http = IsWebHdfsScheme(parts.scheme);
   if ((parts.scheme != "hdfs" && !over_http) || parts.authority.empty()) {
     return InvalidArgumentError("not the URI of an HDFS (hdfs://host:port): " + text);
   }

@@ -94,12 +94,12 @@ StatusOr<std::shared_ptr<FileSystem>> FileSystem::Connect(const Configuration& c
   ASSIGN_OR_RETURN(const UriParts parts, ParseUri(uri));
   if (parts.scheme == "file") return client::MakeLocalFileSystem();
   if (client::IsS3Uri(uri)) return client::S3NotSupportedError();
-  if (parts.scheme != "hdfs" && parts.scheme != "webhdfs") {
+  if (parts.scheme != "hdfs" && !client::IsWebHdfsScheme(parts.scheme)) {
     return InvalidArgumentError("No FileSystem for scheme \"" + parts.scheme + "\"");
   }
   ASSIGN_OR_RETURN(client::ClientOptions read,
                    client::ReadClientOptions(configuration, uri, options.user));
-  if (parts.scheme == "webhdfs") return client::MakeWebHdfsClient(std::move(read));
+  if (client::IsWebHdfsScheme(parts.scheme)) return client::MakeWebHdfsClient(std::move(read));
   return std::shared_ptr<FileSystem>(client::DfsClient::Make(std::move(read)));
 }
 

@@ -12,6 +12,10 @@
 
 namespace tusk::client {
 
+inline bool IsWebHdfsScheme(std::string_view scheme) {
+  return scheme == "webhdfs" || scheme == "swebhdfs";
+}
+
 // `options.namenodes` are HTTP addresses.
 std::shared_ptr<FileSystem> MakeWebHdfsClient(ClientOptions options);
 

@@ -4,6 +4,7 @@
 
 #include "common/base/random.h"
 #include "common/datatransfer/time_out.h"
+#include "common/security/credentials.h"
 #include "common/security/proxy_identity.h"
 #include "common/webhdfs/remote_exception.h"
 
@@ -13,17 +14,29 @@ WebHdfsConnection::WebHdfsConnection(const ClientOptions& options)
     : namenodes_(options.namenodes),
       retry_(options.retry),
       user_(options.user),
+      login_(options.login),
       namenode_timeout_(TimeoutOf(options.rpc.call_timeout)),
       // A DataNode may itself have to wait for others before it takes or gives more.
       http_{.connect_timeout = options.rpc.connect_timeout,
             .timeout = options.write_timeout,
-            .source_address = options.local_address} {}
+            .source_address = options.local_address,
+            // The token of a cluster that encrypts is never sent in plain.
+            .tls =
+                options.uri.starts_with("swebhdfs:") || (login_ != nullptr && EncryptsTraffic())} {}
 
-std::string WebHdfsConnection::Target(const WebHdfsCall& call) const {
+StatusOr<std::string> WebHdfsConnection::CallerParameters() const {
+  if (login_ != nullptr) {
+    ASSIGN_OR_RETURN(const Token token, CurrentToken(login_));
+    return "&delegation=" + EncodeTokenForUrl(token);
+  }
   const std::string real_user = RealUserBehind(user_);
-  std::string target = "/webhdfs/v1" + PercentEncode(call.path, "/") + "?op=" + call.op +
-                       "&user.name=" + PercentEncode(real_user.empty() ? user_ : real_user);
-  if (!real_user.empty()) target += "&doas=" + PercentEncode(user_);
+  if (real_user.empty()) return "&user.name=" + PercentEncode(user_);
+  return "&user.name=" + PercentEncode(real_user) + "&doas=" + PercentEncode(user_);
+}
+
+StatusOr<std::string> WebHdfsConnection::Target(const WebHdfsCall& call) const {
+  ASSIGN_OR_RETURN(const std::string caller, CallerParameters());
+  std::string target = "/webhdfs/v1" + PercentEncode(call.path, "/") + "?op=" + call.op + caller;
   for (const auto& [name, value] : call.parameters) {
     if (!value.empty()) target += "&" + name + "=" + PercentEncode(value);
   }
@@ -45,9 +58,10 @@ StatusOr<HttpClientResponse> WebHdfsConnection::AskNamenode(const WebHdfsCall& c
   for (int retries = 0, failovers = 0;;) {
     bool was_sent = false;
     auto response = [&]() -> StatusOr<HttpClientResponse> {
+      ASSIGN_OR_RETURN(const std::string target, Target(call));
       ASSIGN_OR_RETURN(const auto exchange, HttpExchange::Connect(namenodes_[at], http));
       was_sent = true;
-      RETURN_IF_ERROR(exchange->Begin(call.method, Target(call), /*has_body=*/false));
+      RETURN_IF_ERROR(exchange->Begin(call.method, target, /*has_body=*/false));
       ASSIGN_OR_RETURN(HttpClientResponse answer, Finish(*exchange));
       ASSIGN_OR_RETURN(answer.body, exchange->ReadAll());
       return answer;
@@ -82,15 +96,16 @@ StatusOr<Json> WebHdfsConnection::Ask(const WebHdfsCall& call, const char* field
 
 StatusOr<std::unique_ptr<HttpExchange>> WebHdfsConnection::BeginAtDatanode(WebHdfsCall call) {
   constexpr int kDatanodesToTry = 3;
+  const std::string scheme = http_.tls ? "https" : "http";
   call.parameters.emplace_back("excludedatanodes", "");
   for (int tried = 1;; ++tried) {
     ASSIGN_OR_RETURN(const HttpClientResponse redirect, AskNamenode(call));
     const StatusOr<UriParts> url = ParseUri(redirect.headers.Get("Location"));
-    if (!url.ok() || url->scheme != "http") {
+    if (!url.ok() || url->scheme != scheme) {
       return DataLossError("the answer to " + call.op + " of " + call.path +
-                           " names no DataNode by an http:// address");
+                           " names no DataNode by an " + scheme + ":// address");
     }
-    ASSIGN_OR_RETURN(const HostPort datanode, ParseHostPort(url->authority, 80));
+    ASSIGN_OR_RETURN(const HostPort datanode, ParseHostPort(url->authority, http_.tls ? 443 : 80));
     auto exchange = HttpExchange::Connect(datanode, http_);
     if (exchange.ok()) {
       RETURN_IF_ERROR((*exchange)->Begin(call.method, url->path, call.method != "GET"));

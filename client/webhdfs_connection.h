@@ -42,11 +42,13 @@ class WebHdfsConnection {
 
  private:
   StatusOr<HttpClientResponse> AskNamenode(const WebHdfsCall& call);
-  std::string Target(const WebHdfsCall& call) const;
+  StatusOr<std::string> CallerParameters() const;
+  StatusOr<std::string> Target(const WebHdfsCall& call) const;
 
   const std::vector<HostPort> namenodes_;
   const RetryOptions retry_;
   const std::string user_;
+  const Login login_;
   const Duration namenode_timeout_;
   HttpClientOptions http_;
   std::atomic<size_t> active_{0};  // the NameNode that is asked first

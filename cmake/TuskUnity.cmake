@@ -62,7 +62,7 @@ tusk_unit(unit_system WARM common_concurrent common_fault common_protocol common
 tusk_unit(unit_settings COLD common_config common_daemon)
 tusk_unit(unit_web WARM common_html common_http common_metrics)
 tusk_unit(unit_pages COLD common_pages common_file_requests)
-tusk_unit(unit_webhdfs_server COLD common_browser_guard common_webhdfs_request)
+tusk_unit(unit_webhdfs_server COLD common_browser_guard common_webhdfs_request common_httpauth)
 tusk_unit(unit_grpc WARM common_grpc common_grpc_datanode_link)
 tusk_unit(unit_hdfs_rpc WARM common_rpc_hdfs common_rpc_recovery_admin common_rpc_worker_admin)
 tusk_units(WARM common_rpc common_json common_security common_kv common_grpc_transport client)
@@ -93,7 +93,7 @@ tusk_units(WARM mapreduce_runner)
 tusk_units(COLD mapreduce_driver mapreduce_java_history)
 
 tusk_unit(unit_file_commands COLD cli_command cli_web cli_admin cli_dfs cli_dfsadmin cli_fsck cli_haadmin cli_hdfs
-          common_rpc_hdfs_admin)
+          cli_pages common_rpc_hdfs_admin)
 tusk_unit(unit_cluster_commands COLD cli_cluster cli_doctor cli_chaos cli_token cli_workers)
 tusk_unit(unit_job_commands COLD cli_job cli_yarn cli_bench cli_bench_report)
 
@@ -104,7 +104,7 @@ tusk_unit(common_system_tests common_base_test common_concurrent_test common_fau
           common_daemon_test common_testing_test common_io_test common_archive_test common_kv_test common_hosts_test
           common_metrics_test common_pages_test)
 tusk_unit(common_network_tests common_net_test common_http_test common_webhdfs_test common_security_test
-          common_protocol_test common_datatransfer_test)
+          common_protocol_test common_datatransfer_test common_httpauth_test)
 tusk_unit(common_rpc_tests common_rpc_test common_rpc_hdfs_test)
 tusk_unit(journal_tests journal_log_test journal_quorum_test journal_server_test)
 tusk_unit(namenode_namesystem_tests namenode_namesystem_test namenode_events_test namenode_edits_test)

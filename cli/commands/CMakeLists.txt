@@ -1,1 +1,1 @@
-tusk_folders(dfs dfsadmin fsck haadmin hdfs job workers yarn cluster bench doctor chaos token)
+tusk_folders(dfs dfsadmin fsck haadmin hdfs job pages workers yarn cluster bench doctor chaos token)

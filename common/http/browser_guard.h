@@ -1,4 +1,4 @@
-// Keeps the pages of other sites from using a browser to read or change files. There is no login, so
+// Keeps the pages of other sites from using a browser to read or change files. Without secure mode,
 // a browser inside the trusted network would otherwise do for them whatever they ask.
 //
 // - A request that a page of another origin makes is refused, unless CORS is configured for it.

@@ -165,6 +165,15 @@ PageHeader ClusterLinks::Header(const HttpRequest& request, ClusterPart current)
   return header;
 }
 
+std::vector<HostPort> ClusterLinks::ServersOf(const std::vector<Master>& masters) {
+  std::vector<HostPort> servers;
+  for (const Master& master : masters) {
+    servers.push_back(
+        {IsAnyHost(master.web.host) ? "localhost" : master.web.host, master.web.port});
+  }
+  return servers;
+}
+
 std::string ClusterLinks::DatanodesUrl(const HttpRequest& request) const {
   if (namenodes_.empty()) return "";
   const auto own = std::ranges::find(namenodes_, own_namenode_, &Master::id);

@@ -39,6 +39,10 @@ class ClusterLinks {
   // The address of the NameNode's list of DataNodes, or "" without HDFS.
   std::string DatanodesUrl(const HttpRequest& request) const;
 
+  // The masters' HTTP ports, in the order of the configuration.
+  std::vector<HostPort> NameNodeServers() const { return ServersOf(namenodes_); }
+  std::vector<HostPort> ResourceManagerServers() const { return ServersOf(resource_managers_); }
+
  private:
   struct Master {
     std::string id;  // Empty unless it is one of a pair.
@@ -46,6 +50,7 @@ class ClusterLinks {
   };
 
   static ClusterLinks Read(const Configuration& conf, bool has_yarn);
+  static std::vector<HostPort> ServersOf(const std::vector<Master>& masters);
 
   std::vector<Master> namenodes_;
   std::string own_namenode_;

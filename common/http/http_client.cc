@@ -47,7 +47,9 @@ StatusOr<Socket> ConnectForHttp(const HostPort& server, const HttpClientOptions&
                                .source_address = options.source_address};
   ASSIGN_OR_RETURN(Socket socket, Socket::Connect(server, connect));
   if (options.tls) {
-    const std::string expected_host = options.checks_certificate ? server.host : "";
+    const std::string& host =
+        options.certificate_host.empty() ? server.host : options.certificate_host;
+    const std::string expected_host = options.checks_certificate ? host : "";
     RETURN_IF_ERROR(socket.StartTls(expected_host, Deadline::After(options.connect_timeout)));
   }
   return socket;

@@ -168,11 +168,14 @@ Status HttpConnection::ReadWholeBody(std::string* body) {
   Status too_large = ResourceExhaustedError("the request's body is larger than " +
                                             std::to_string(options_.max_body_bytes) + " bytes");
   if (parser_->content_length() > static_cast<int64_t>(options_.max_body_bytes)) return too_large;
+  const TimePoint too_late = Clock::Real()->Now() + options_.idle_timeout;
   while (true) {
     body->append(body_, body_at_);
     body_at_ = body_.size();
     if (body->size() > options_.max_body_bytes) return too_large;
     if (parser_->done()) return Status::Ok();
+    if (Clock::Real()->Now() > too_late)
+      return DeadlineExceededError("the request's body comes too slowly");
     RETURN_IF_ERROR(FillBody());
   }
 }
@@ -265,7 +268,8 @@ std::string HttpConnection::Header(int64_t length) const {
   std::string header = "HTTP/1.1 " + std::to_string(response_.status) + " " +
                        std::string(HttpReason(response_.status)) + "\r\nDate: " + HttpDate() +
                        "\r\nConnection: " + (keep_alive_ ? "keep-alive" : "close") + "\r\n";
-  if (!response_.content_type.empty()) header += "Content-Type: " + response_.content_type + "\r\n";
+  if (!response_.content_type.empty())
+    header += "Content-Type: " + OneLine(response_.content_type) + "\r\n";
   for (const auto& [name, value] : response_.headers.fields()) {
     header += name + ": " + OneLine(value) + "\r\n";
   }

@@ -44,6 +44,9 @@ Status ErrorOfAnswer(const HostPort& server, int http_status, std::string_view b
     return InvalidArgumentError("the path and the arguments are too long for an HTTP request to " +
                                 server.ToString() + ": shorten them, or use hdfs://");
   }
+  if (exception.is_null() && body.find("swebhdfs://") != std::string_view::npos) {
+    return InvalidArgumentError(server.ToString() + " speaks only TLS: use swebhdfs://");
+  }
   if (exception.is_null()) {
     return UnknownError(server.ToString() + " answered " + std::to_string(http_status) + " " +
                         std::string(HttpReason(http_status)) +

@@ -7,6 +7,7 @@
 
 #include "common/base/text.h"
 #include "common/base/utf8.h"
+#include "common/http/request_user.h"
 #include "common/http/router.h"
 
 namespace tusk::webhdfs {
@@ -185,7 +186,7 @@ StatusOr<Request> ParseRequest(const HttpRequest& http) {
                   .method = http.method == "HEAD" ? "GET" : http.method,
                   .op = ToUpper(http.Query("op")),
                   .path = http.path.substr(sizeof kPathPrefix - 1),
-                  .user = std::string(http.Query("user.name")),
+                  .user = RequestUser(http, "").name,
                   .doas = std::string(http.Query("doas"))};
   if (request.path.empty()) request.path = "/";
   if (request.path.front() != '/' || !IsUtf8WithoutZero(request.path)) {

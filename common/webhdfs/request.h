@@ -23,7 +23,7 @@ struct Request {
   std::string method;  // HEAD counts as GET.
   std::string op;      // in upper case
   std::string path;    // absolute; valid UTF-8 without a zero byte
-  std::string user;    // user.name
+  std::string user;    // who is logged in, or else user.name
   std::string doas;    // Empty unless `user` acts for somebody else.
 
   std::optional<int64_t> offset, length, new_length, block_size, replication;

@@ -26,7 +26,8 @@ StatusOr<HttpResponse> ServeRequest(const ServiceOptions& options, const Operati
   ASSIGN_OR_RETURN(Request request, ParseRequest(http));
   if (request.user.empty()) {
     request.user = options.default_user;
-  } else if (options.user_pattern && !RE2::FullMatch(request.user, *options.user_pattern)) {
+  } else if (!http.user && options.user_pattern &&
+             !RE2::FullMatch(request.user, *options.user_pattern)) {
     return BadParameter("user.name", "Invalid value: \"" + request.user +
                                          "\" does not belong to the domain " +
                                          options.user_pattern->pattern());

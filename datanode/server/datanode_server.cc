@@ -15,6 +15,7 @@
 #include "common/grpc/datanode_link_codec.h"
 #include "common/grpc/server.h"
 #include "common/http/http_server.h"
+#include "common/httpauth/authenticator.h"
 #include "common/io/directory_mode.h"
 #include "common/kv/leveldb_store.h"
 #include "common/rpc/server.h"
@@ -384,7 +385,8 @@ Status DatanodeServer::Impl::OpenHttp() {
   beans_.push_back(AddProcessBean(&metrics_, "DataNode"));
   AddStatusPage(http_.get(), store_.get(), facts);
   AddMetricsRoutes(http_.get(), &metrics_);
-  webhdfs_ = std::make_unique<WebHdfsTransfers>(options_.webhdfs, http_.get());
+  webhdfs_ = std::make_unique<WebHdfsTransfers>(options_.webhdfs, security_.get(), http_.get());
+  RequireLogin(http_.get(), security_.get(), options_.links);
   return http_->Start();
 }
 

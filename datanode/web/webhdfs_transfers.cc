@@ -11,7 +11,10 @@
 #include "common/base/hex.h"
 #include "common/base/log.h"
 #include "common/base/random.h"
+#include "common/httpauth/request_tickets.h"
 #include "common/rpc/client_protocol_stub.h"
+#include "common/rpc/login.h"
+#include "common/rpc/server_security.h"
 #include "common/webhdfs/remote_exception.h"
 
 namespace tusk::datanode {
@@ -124,12 +127,31 @@ class Upload final : public HttpBodyReceiver {
   UndoStub undo_;
 };
 
-RpcServiceOptions NameNodesFor(const client::ClientOptions& client,
-                               const webhdfs::Request& request) {
+StatusOr<Login> LoginOfCaller(const ServerSecurity& security, const webhdfs::Request& request) {
+  const RollingKeys& keys = security.delegation_keys();
+  if (!request.doas.empty()) {
+    if (HasProxyUserTicket(security.secret(), *request.http))
+      return SelfSignedLogin(keys, request.doas);
+    return PermissionDeniedError("doas needs a recent redirect: ask the NameNode first",
+                                 Reason::kAuthorization);
+  }
+  ASSIGN_OR_RETURN(const TokenClaims claims, ParseTokenClaims(request.http->token.identifier));
+  if (claims.is_self_signed()) return SelfSignedLogin(keys, claims.owner);
+  // The caller's token is signed again, because a browser does not have its password.
+  return LoginWith(SignToken(claims, keys).tokens.at(kHdfsTokenKind));
+}
+
+StatusOr<RpcServiceOptions> NameNodesFor(const client::ClientOptions& client,
+                                         const ServerSecurity* security,
+                                         const webhdfs::Request& request) {
   RpcServiceOptions service{.addresses = client.namenodes,
-                            .identity = {.user = request.acting_user(),
-                                         .real_user = request.doas.empty() ? "" : request.user},
+                            .identity = {.user = request.acting_user()},
                             .retry = client.retry};
+  if (security != nullptr) {
+    ASSIGN_OR_RETURN(service.identity.login, LoginOfCaller(*security, request));
+  } else if (!request.doas.empty()) {
+    service.identity.real_user = request.user;
+  }
   // The NameNode that has sent the client here was the active one a moment ago.
   const std::string sender = request.Text("namenoderpcaddress");
   std::ranges::stable_partition(
@@ -196,21 +218,26 @@ StatusOr<HttpResponse> ServeChecksum(FileSystem& fs, const std::string& path) {
 
 }  // namespace
 
-WebHdfsTransfers::WebHdfsTransfers(const WebHdfsOptions& options, HttpServer* server)
-    : client_(options.client), rpc_(client_.ok() ? client_->rpc : RpcClientOptions()) {
+WebHdfsTransfers::WebHdfsTransfers(const WebHdfsOptions& options, const ServerSecurity* security,
+                                   HttpServer* server)
+    : client_(options.client),
+      security_(security),
+      rpc_(client_.ok() ? client_->rpc : RpcClientOptions()) {
   webhdfs::AddRoutes(server, options.service, std::bind_front(&WebHdfsTransfers::Serve, this));
 }
 
-std::shared_ptr<client::ClientContext> WebHdfsTransfers::ContextFor(const webhdfs::Request& request,
-                                                                    uint16_t umask) {
+std::shared_ptr<client::ClientContext> WebHdfsTransfers::ContextFor(
+    const RpcServiceOptions& namenodes, uint16_t umask) {
   auto context = std::make_shared<client::ClientContext>();
   context->options = *client_;
-  context->options.user = request.acting_user();
+  context->options.user = namenodes.identity.user;
+  context->options.login = namenodes.identity.login;
   context->options.umask = umask;
   context->options.composite_checksum = false;  // WebHDFS knows only sums of MD5s.
   context->client_name = "DFSClient_WEBHDFS_" + std::to_string(SecureRandomSeed());
-  context->namenode = MakeClientProtocolStub(&rpc_, NameNodesFor(*client_, request));
-  context->datanodes = client::MakeDatanodeConnector(context->options, &rpc_);
+  const RpcTransport transport = MakeNameNodeTransport(&rpc_, namenodes);
+  context->namenode = MakeClientProtocolStub(transport);
+  context->datanodes = client::MakeDatanodeConnector(context->options, &rpc_, transport);
   return context;
 }
 
@@ -225,7 +252,8 @@ StatusOr<HttpResponse> WebHdfsTransfers::Serve(const webhdfs::Request& request) 
   const FsPermission masked = request.permission.value_or(kNewFilePermission);
   const FsPermission unmasked{
       static_cast<uint16_t>(request.unmasked_permission.value_or(masked).bits | masked.bits)};
-  const auto context = ContextFor(request, static_cast<uint16_t>(unmasked.bits & ~masked.bits));
+  ASSIGN_OR_RETURN(const RpcServiceOptions namenodes, NameNodesFor(*client_, security_, request));
+  const auto context = ContextFor(namenodes, static_cast<uint16_t>(unmasked.bits & ~masked.bits));
   const std::shared_ptr<FileSystem> fs = std::make_shared<client::DfsClient>(context);
   const std::string call = request.method + " " + request.op;
   if (call == "GET OPEN") return ServeOpen(*fs, request);
@@ -234,7 +262,7 @@ StatusOr<HttpResponse> WebHdfsTransfers::Serve(const webhdfs::Request& request) 
     ASSIGN_OR_RETURN(std::unique_ptr<FileWriter> file,
                      is_new ? CreateFile(*fs, request, unmasked) : fs->Append(request.path));
     return ReceiveInto(std::make_shared<Upload>(context, fs, request.path, is_new, std::move(file),
-                                                UndoStub(&rpc_, NameNodesFor(*client_, request))));
+                                                UndoStub(&rpc_, namenodes)));
   }
   return InvalidArgumentError("Invalid operation " + request.Text("op"), Reason::kBadParameter);
 }

@@ -21,7 +21,8 @@
 
 namespace tusk {
 class FileSystem;
-}
+class ServerSecurity;
+}  // namespace tusk
 
 namespace tusk::datanode {
 
@@ -33,18 +34,20 @@ struct WebHdfsOptions {
 
 class WebHdfsTransfers {
  public:
-  // Before the server starts.
-  WebHdfsTransfers(const WebHdfsOptions& options, HttpServer* server);
+  // Before the server starts. `security` is null without secure mode.
+  WebHdfsTransfers(const WebHdfsOptions& options, const ServerSecurity* security,
+                   HttpServer* server);
 
   // Ends the calls to NameNodes that requests wait for.
   void Stop() { rpc_.Stop(); }
 
  private:
   StatusOr<HttpResponse> Serve(const webhdfs::Request& request);
-  std::shared_ptr<client::ClientContext> ContextFor(const webhdfs::Request& request,
+  std::shared_ptr<client::ClientContext> ContextFor(const RpcServiceOptions& namenodes,
                                                     uint16_t umask);
 
   const StatusOr<client::ClientOptions> client_;
+  const ServerSecurity* const security_;
   RpcClient rpc_;
 };
 

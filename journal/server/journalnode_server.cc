@@ -12,6 +12,7 @@
 #include "common/grpc/channel.h"
 #include "common/http/daemon_page.h"
 #include "common/http/http_server.h"
+#include "common/httpauth/authenticator.h"
 #include "common/io/directory_mode.h"
 #include "common/io/env.h"
 #include "common/net/own_host.h"
@@ -163,6 +164,7 @@ class JournalnodeServer::Parts {
                                          "JournalNode " + RpcAddressText(),
                                          JournalTable(*host_) + HtmlMetricsLinks()));
     });
+    RequireLogin(http.get(), options_.security, options_.links);
     RETURN_IF_ERROR(http->Start());
     http_ = std::move(http);
     return Status::Ok();

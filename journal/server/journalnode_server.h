@@ -17,6 +17,10 @@
 #include "common/net/host_port.h"
 #include "journal/server/quorum_client.h"
 
+namespace tusk {
+class ServerSecurity;
+}
+
 namespace tusk::journal {
 
 struct JournalnodeOptions {
@@ -29,6 +33,7 @@ struct JournalnodeOptions {
   Duration lease{0};
   JournalTimeouts timeouts;
   std::string cluster_secret_file;
+  ServerSecurity* security = nullptr;  // Null without secure mode. It outlives the server.
 
   // kInvalidArgument names the key and what is wrong with its value.
   static StatusOr<JournalnodeOptions> FromConfiguration(const Configuration& conf);

@@ -4,6 +4,7 @@
 
 #include "common/base/quantity.h"
 #include "common/base/text.h"
+#include "common/base/web_url.h"
 
 namespace tusk::mapreduce {
 namespace {
@@ -116,7 +117,7 @@ std::string AttemptLogUrl(const AttemptDetail& attempt) {
   constexpr size_t kLongestUrl = 500;
   const std::string& url = attempt.log_url;
   const bool printable = std::ranges::all_of(url, [](char c) { return c > ' ' && c <= '~'; });
-  return url.starts_with("http://") && url.size() <= kLongestUrl && printable ? url : "";
+  return WithoutWebScheme(url) != url && url.size() <= kLongestUrl && printable ? url : "";
 }
 
 Html AttemptLogLink(const AttemptDetail& attempt, const Html& label) {

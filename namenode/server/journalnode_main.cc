@@ -5,6 +5,7 @@
 #include "common/base/log.h"
 #include "common/daemon/daemon.h"
 #include "common/grpc/transport.h"
+#include "common/rpc/server_security.h"
 #include "journal/server/journalnode_server.h"
 #include "namenode/server/replace_journal.h"
 
@@ -29,8 +30,10 @@ Status Run(const Configuration& conf, const std::vector<std::string>& words) {
   }
   RETURN_IF_ERROR(RefuseWords(words));
   RETURN_IF_ERROR(BeginDaemon("journalnode", conf));
-  ASSIGN_OR_RETURN(const journal::JournalnodeOptions options,
+  ASSIGN_OR_RETURN(journal::JournalnodeOptions options,
                    journal::JournalnodeOptions::FromConfiguration(conf));
+  ASSIGN_OR_RETURN(const auto security, ServerSecurity::Open(conf));
+  options.security = security.get();
   const GrpcLife grpc;
   ASSIGN_OR_RETURN(const auto server, journal::JournalnodeServer::Start(options));
   LOG_INFO("JournalNode is up rpc={}:{} http={} dir={}", options.bind.host, server->port(),

@@ -10,6 +10,8 @@
 #include "common/concurrent/thread_pool.h"
 #include "common/grpc/server.h"
 #include "common/http/http_server.h"
+#include "common/httpauth/authenticator.h"
+#include "common/httpauth/browser_login.h"
 #include "common/io/directory_mode.h"
 #include "common/metrics/registry.h"
 #include "common/rpc/server.h"
@@ -490,6 +492,8 @@ class NamenodeServer::Parts final : public LogGate {
     beans_ = std::make_unique<NamenodeBeans>(view, &registry_);
     AddMetricsRoutes(http_.get(), &registry_);
     AddNamenodePages(http_.get(), view, options_.web, options_.links);
+    AddBrowserLogin(http_.get(), security_.get());
+    RequireLogin(http_.get(), security_.get(), options_.links);
     return http_->Start();
   }
 

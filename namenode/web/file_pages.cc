@@ -11,6 +11,9 @@
 #include "common/base/utf8.h"
 #include "common/http/daemon_page.h"
 #include "common/http/http_client.h"
+#include "common/http/request_user.h"
+#include "common/httpauth/request_tickets.h"
+#include "common/rpc/server_security.h"
 #include "common/webhdfs/remote_exception.h"
 #include "namenode/rpc/call_entry.h"
 #include "namenode/web/block_picture.h"
@@ -32,19 +35,23 @@ struct Visit {
   const WebOptions& options;
   const HttpRequest& request;
   std::string path;
-  std::string user;
+  User user;
+
+  bool secure() const { return view.security != nullptr; }
+  std::string UserParameter() const {
+    return secure() ? "" : "&user.name=" + PercentEncode(user.name);
+  }
 
   // A link that keeps the visitor's user.
   std::string Url(const std::string& to, const char* page = "/files") const {
     return page + ("?path=" + PercentEncode(to, "/")) +
-           (user == options.service.default_user ? "" : "&user.name=" + PercentEncode(user));
+           (user.name == options.service.default_user ? "" : UserParameter());
   }
   std::string OpenTarget() const {
-    return webhdfs::kPathPrefix + PercentEncode(path, "/") +
-           "?op=OPEN&user.name=" + PercentEncode(user);
+    return webhdfs::kPathPrefix + PercentEncode(path, "/") + "?op=OPEN" + UserParameter();
   }
-  StatusOr<std::unique_ptr<ClientProtocol>> ClientAs(const std::string& name) const {
-    return view.calls->ClientFor({.name = name}, "", request.peer.host());
+  StatusOr<std::unique_ptr<ClientProtocol>> ClientAs(const User& caller) const {
+    return view.calls->ClientFor(caller, "", request.peer.host());
   }
 };
 
@@ -64,11 +71,14 @@ Html Trail(const Visit& visit) {
 }
 
 Html GoToForm(const Visit& visit) {
+  const Html user =
+      visit.secure()
+          ? Html(visit.user.name)
+          : Markup("<input name=\"user.name\" class=\"short\" value=\"{}\">", {visit.user.name});
   return Markup(
       "<form action=\"/files\"><input name=\"path\" aria-label=\"Path\" value=\"{}\"> "
-      "<label class=\"whole\">as user <input name=\"user.name\" class=\"short\" value=\"{}\">"
-      "</label> <button>Show</button></form>\n",
-      {visit.path, visit.user});
+      "<label class=\"whole\">as user {}</label> <button>Show</button></form>\n",
+      {visit.path, user});
 }
 
 std::string ModeText(const FileStatus& status) {
@@ -122,13 +132,17 @@ StatusOr<std::string> FetchFirstBytes(const Visit& visit, const LocatedBlocks& l
       visit.view,
       located.blocks.empty() ? std::vector<DatanodeInfo>() : located.blocks.front().locations, "");
   nodes.resize(std::min<size_t>(nodes.size(), 2));
-  HttpClient client({.connect_timeout = kLimit, .timeout = kLimit, .answer_timeout = kLimit});
+  std::string target = visit.OpenTarget() + "&length=" + std::to_string(kShownBytes + 1) +
+                       "&namenoderpcaddress=" + PercentEncode(visit.view.rpc_address);
+  if (visit.secure()) target = SignedTarget(visit.view.security->secret(), visit.request, target);
   Status error = UnavailableError("no DataNode is live");
   for (const DatanodeId& node : nodes) {
     const HostPort server{node.ip_addr, node.info_port};
-    auto answer =
-        client.Get(server, visit.OpenTarget() + "&length=" + std::to_string(kShownBytes + 1) +
-                               "&namenoderpcaddress=" + PercentEncode(visit.view.rpc_address));
+    HttpClient client({.connect_timeout = kLimit,
+                       .timeout = kLimit,
+                       .answer_timeout = kLimit,
+                       .certificate_host = node.host_name});
+    auto answer = client.Get(server, target);
     if (answer.ok() && answer->status == 200) return std::move(answer->body);
     error = answer.ok() ? webhdfs::ErrorOfAnswer(server, answer->status, answer->body)
                         : answer.status();
@@ -214,9 +228,10 @@ StatusOr<Content> FolderOrFile(const Visit& visit) {
 
 StatusOr<Content> Largest(const Visit& visit) {
   ASSIGN_OR_RETURN(const std::unique_ptr<ClientProtocol> visitor, visit.ClientAs(visit.user));
-  ASSIGN_OR_RETURN(const std::unique_ptr<ClientProtocol> superuser,
-                   visit.ClientAs(visit.options.superuser));
-  ASSIGN_OR_RETURN(const FolderSurvey survey, SurveyFolders(*visitor, *superuser, visit.path));
+  // In secure mode, sizes must not tell of what the visitor may not open.
+  const User measuring = visit.secure() ? visit.user : User{.name = visit.options.superuser};
+  ASSIGN_OR_RETURN(const std::unique_ptr<ClientProtocol> measurer, visit.ClientAs(measuring));
+  ASSIGN_OR_RETURN(const FolderSurvey survey, SurveyFolders(*visitor, *measurer, visit.path));
   const auto link = [&](const SurveyedFolder& folder) {
     return HtmlLink(visit.Url(folder.path), folder.path);
   };
@@ -256,10 +271,9 @@ void AddFilePages(HttpServer* server, const NamenodeView& view, const WebOptions
   const auto add = [&](const char* route, StatusOr<Content> (*make)(const Visit&)) {
     server->RouteRelay(
         "GET", route, Access::kOwner, options.service.guard.Around([=](HttpRequest& request) {
-          const std::string user(request.Query("user.name"));
           const Visit visit{view, options, request,
                             "/" + JoinWith(SplitNonEmpty(request.Query("path"), '/'), "/"),
-                            user.empty() ? options.service.default_user : user};
+                            RequestUser(request, options.service.default_user)};
           const StatusOr<Content> content = make(visit);
           const std::string problem = content.status().reason() == Reason::kStandby
                                           ? "This NameNode is a standby. The active one shows the "

@@ -11,6 +11,8 @@
 
 #include "common/base/path.h"
 #include "common/base/text.h"
+#include "common/http/request_user.h"
+#include "common/rpc/audit_log.h"
 #include "namenode/namesystem/namesystem.h"
 #include "namenode/namesystem/ops/inspection.h"
 #include "namenode/rpc/call_entry.h"
@@ -166,7 +168,7 @@ class Fsck {
           request_.change + "`"));
     }
     const StatusOr<Caller> caller = view_.calls->AdmitOverHttp(
-        {.name = request_.user}, request_.peer, Access::kOwner, "fsck", request_.path,
+        request_.user, request_.peer, Access::kOwner, "fsck", request_.path,
         [this](const Caller& asking) { return CheckRights(asking); });
     if (!caller.ok() && request_.list_corrupt) {
       finished_ = true;  // Hadoop's client would list any line before this one as a corrupt block.
@@ -176,8 +178,8 @@ class Fsck {
     caller_ = *caller;
     if (request_.block_names) {
       finished_ = true;
-      std::string text = fmt::format("FSCK started by {} (auth:SIMPLE) from /{} at {}\n",
-                                     request_.user, request_.peer, Now(*view_.clock));
+      std::string text = fmt::format("FSCK started by {} from /{} at {}\n", UgiText(request_.user),
+                                     request_.peer, Now(*view_.clock));
       for (const std::string& name : *request_.block_names) text += BlockReport(name);
       return text;
     }
@@ -191,8 +193,8 @@ class Fsck {
     for (WaitingRecovery& recovery : ops::WaitingRecoveries(*view_.namesystem)) {
       waiting_.emplace(recovery.file_id, std::move(recovery));
     }
-    return fmt::format("FSCK started by {} (auth:SIMPLE) from /{} for path {} at {}\n\n",
-                       request_.user, request_.peer, request_.path, Now(*view_.clock));
+    return fmt::format("FSCK started by {} from /{} for path {} at {}\n\n", UgiText(request_.user),
+                       request_.peer, request_.path, Now(*view_.clock));
   }
 
   // `name` is "blk_ID" or "blk_ID_STAMP".
@@ -597,7 +599,7 @@ StatusOr<FsckRequest> FsckRequest::FromHttp(const HttpRequest& request) {
   fsck.storage_policies = request.HasQuery("storagepolicies");
   fsck.maintenance = request.HasQuery("maintenance");
   if (request.HasQuery("path")) fsck.path = request.Query("path");
-  fsck.user = request.HasQuery("ugi") ? request.Query("ugi") : "dr.who";
+  fsck.user = RequestUser(request, "dr.who", "ugi");
   fsck.peer = request.peer.host();
   fsck.files = request.HasQuery("files");
   fsck.blocks = request.HasQuery("blocks");

@@ -14,7 +14,7 @@ namespace tusk::namenode {
 
 struct FsckRequest {
   std::string path = "/";
-  std::string user;
+  User user;
   std::string peer;               // who asks
   bool files = false;             // a line for each file
   bool blocks = false;            // ... and each block

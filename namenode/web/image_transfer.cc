@@ -6,6 +6,7 @@
 
 #include "common/base/log.h"
 #include "common/concurrent/notification.h"
+#include "common/http/request_user.h"
 #include "common/io/env.h"
 #include "namenode/namesystem/namesystem.h"
 #include "namenode/rpc/call_entry.h"
@@ -50,10 +51,10 @@ HttpResponse SendImage(const NamenodeView& view, const HttpRequest& request) {
         "only the newest image is served: /imagetransfer?getimage=1&txid=latest"));
   }
   // Hadoop's client and earlier releases name no user. Without authentication a name proves nothing.
-  const std::string user(request.HasQuery("user.name") ? request.Query("user.name") : "dr.who");
+  const User user = RequestUser(request, "dr.who");
   const auto admitted =
-      view.calls->AdmitOverHttp({.name = user}, request.peer.host(), Access::kAdministrator,
-                                "fetchImage", "/", [](const Caller&) { return Status::Ok(); });
+      view.calls->AdmitOverHttp(user, request.peer.host(), Access::kAdministrator, "fetchImage",
+                                "/", [](const Caller&) { return Status::Ok(); });
   if (!admitted.ok()) return HttpResponse::Error(admitted.status());
   const StatusOr<NamespaceBackup> backup = MakeBackup(view);
   if (!backup.ok()) return HttpResponse::Error(backup.status());

@@ -7,9 +7,13 @@
 #include "common/base/path.h"
 #include "common/base/random.h"
 #include "common/base/text.h"
+#include "common/http/request_user.h"
 #include "common/protocol/trash.h"
+#include "common/rpc/convert_hdfs.h"
+#include "common/security/delegation_token.h"
 #include "namenode/rpc/call_entry.h"
 #include "namenode/web/webhdfs_redirect.h"
+#include "proto/hadoop/security.pb.h"
 
 namespace tusk::namenode {
 namespace web_ops {
@@ -395,9 +399,60 @@ Reply GetEcCodecs(const Call& /*call*/) {
   return JsonAnswer("ErasureCodingCodecs", Json::Object());
 }
 
-// Hadoop without Kerberos gives out no token either.
-Reply GetDelegationToken(const Call& /*call*/) {
-  return JsonAnswer("Token", Json());
+Status CallTokenMethod(const Call& call, const char* method,
+                       const google::protobuf::MessageLite& in,
+                       google::protobuf::MessageLite* out) {
+  const HttpRequest& http = *call.request.http;
+  if (IsLoggedInByTicket(http)) {
+    return PermissionDeniedError("a browser gets no token: run `tusk token print`",
+                                 Reason::kAccessControl);
+  }
+  return call.view.calls->CallAs(*http.user, call.request.doas, http.peer.host(), method, in, out);
+}
+
+Reply GetDelegationToken(const Call& call) {
+  // Hadoop without Kerberos gives out no token either.
+  if (call.view.security == nullptr) return JsonAnswer("Token", Json());
+  const std::string renewer = call.request.Text("renewer");
+  proto::common::GetDelegationTokenRequestProto in;
+  in.set_renewer(renewer.empty() ? call.request.acting_user() : renewer);
+  proto::common::GetDelegationTokenResponseProto out;
+  RETURN_IF_ERROR(CallTokenMethod(call, "getDelegationToken", in, &out));
+  if (!out.has_token()) return JsonAnswer("Token", Json());
+  Token token = tusk::FromProto(out.token());
+  token.kind = call.request.Text("kind");
+  if (token.kind.empty())
+    token.kind = EncryptsTraffic() ? kSecureWebHdfsTokenKind : kWebHdfsTokenKind;
+  token.service = call.request.Text("service");
+  return JsonAnswer("Token", Json::Object({{"urlString", EncodeTokenForUrl(token)}}));
+}
+
+Status ReadTokenParameter(const Call& call, proto::common::TokenProto* out) {
+  if (call.view.security == nullptr) {
+    return UnimplementedError(
+        call.request.op + " is not supported: Tusk has no delegation tokens without secure mode",
+        Reason::kUnsupportedOperation);
+  }
+  RETURN_IF_ERROR(call.request.Require("token"));
+  const StatusOr<Token> token = DecodeTokenFromUrl(call.request.Text("token"));
+  if (!token.ok()) return webhdfs::BadParameter("token", "it is damaged: copy it again");
+  tusk::ToProto(*token, out);
+  return Status::Ok();
+}
+
+Reply RenewDelegationToken(const Call& call) {
+  proto::common::RenewDelegationTokenRequestProto in;
+  RETURN_IF_ERROR(ReadTokenParameter(call, in.mutable_token()));
+  proto::common::RenewDelegationTokenResponseProto out;
+  RETURN_IF_ERROR(CallTokenMethod(call, "renewDelegationToken", in, &out));
+  return JsonAnswer("long", static_cast<int64_t>(out.newexpirytime()));
+}
+
+Reply CancelDelegationToken(const Call& call) {
+  proto::common::CancelDelegationTokenRequestProto in;
+  RETURN_IF_ERROR(ReadTokenParameter(call, in.mutable_token()));
+  proto::common::CancelDelegationTokenResponseProto out;
+  return Done(CallTokenMethod(call, "cancelDelegationToken", in, &out));
 }
 
 struct Row {
@@ -458,8 +513,8 @@ constexpr Row kRows[] = {
     {"PUT", "CREATESNAPSHOT", CreateSnapshot},
     {"PUT", "RENAMESNAPSHOT", RenameSnapshot},
     {"PUT", "CREATESYMLINK", nullptr, "symbolic links"},
-    {"PUT", "RENEWDELEGATIONTOKEN", nullptr, "delegation tokens"},
-    {"PUT", "CANCELDELEGATIONTOKEN", nullptr, "delegation tokens"},
+    {"PUT", "RENEWDELEGATIONTOKEN", RenewDelegationToken},
+    {"PUT", "CANCELDELEGATIONTOKEN", CancelDelegationToken},
     {"PUT", "SETSTORAGEPOLICY", nullptr, "storage tiers"},
     {"PUT", "SATISFYSTORAGEPOLICY", nullptr, "storage tiers"},
     {"PUT", "SETQUOTABYSTORAGETYPE", nullptr, "storage tiers"},
@@ -490,9 +545,9 @@ Reply Run(const NamenodeView& view, const WebOptions& options, const webhdfs::Re
     return UnimplementedError(request.op + " is not supported: Tusk has no " + row->lacks,
                               Reason::kUnsupportedOperation);
   }
-  ASSIGN_OR_RETURN(
-      std::unique_ptr<ClientProtocol> namenode,
-      view.calls->ClientFor({.name = request.user}, request.doas, request.http->peer.host()));
+  ASSIGN_OR_RETURN(std::unique_ptr<ClientProtocol> namenode,
+                   view.calls->ClientFor(RequestUser(*request.http, request.user), request.doas,
+                                         request.http->peer.host()));
   return row->run({request, request.path, std::move(namenode), view, options});
 }
 

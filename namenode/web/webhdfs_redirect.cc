@@ -5,6 +5,9 @@
 
 #include "common/base/text.h"
 #include "common/base/web_url.h"
+#include "common/http/request_user.h"
+#include "common/httpauth/request_tickets.h"
+#include "common/rpc/server_security.h"
 #include "common/webhdfs/service.h"
 #include "namenode/blocks/datanode_manager.h"
 
@@ -45,27 +48,34 @@ bool IsExcluded(const DatanodeId& node, std::string_view excluded) {
   });
 }
 
-std::string SecondStepUrl(const NamenodeView& view, const DatanodeId& node,
-                          const webhdfs::Request& request) {
-  std::string url = WebUrl(HostPort{node.host_name, node.info_port}.ToString()) +
-                    webhdfs::kPathPrefix + PercentEncode(request.path, "/") + "?op=" + request.op;
+std::string SecondStepTarget(const NamenodeView& view, const webhdfs::Request& request) {
+  std::string target =
+      webhdfs::kPathPrefix + PercentEncode(request.path, "/") + "?op=" + request.op;
   const auto pass = [&](std::initializer_list<const char*> names) {
     for (const std::string name : names) {
       const std::string value = request.Text(name);
-      if (!value.empty()) url += "&" + name + "=" + PercentEncode(value);
+      if (!value.empty()) target += "&" + name + "=" + PercentEncode(value);
     }
   };
   pass({"doas", "user.name"});
-  url += "&namenoderpcaddress=" + PercentEncode(view.rpc_address, ":");
+  target += "&namenoderpcaddress=" + PercentEncode(view.rpc_address, ":");
   if (request.op == "CREATE") {
-    if (request.Text("overwrite").empty()) url += "&overwrite=false";  // Hadoop always names it.
+    if (request.Text("overwrite").empty()) target += "&overwrite=false";  // Hadoop always names it.
     pass({"blocksize", "createflag", "createparent", "overwrite", "permission", "replication",
           "unmaskedpermission"});
   } else if (request.op == "OPEN") {
     pass({"length"});
-    url += "&offset=" + std::to_string(request.offset.value_or(0));
+    target += "&offset=" + std::to_string(request.offset.value_or(0));
   }
-  return url;
+  return target;
+}
+
+std::string WithCredentials(const ClusterSecret& secret, const webhdfs::Request& request,
+                            std::string target) {
+  const HttpRequest& visit = *request.http;
+  if (IsLoggedInByTicket(visit)) return SignedTarget(secret, visit, target);
+  if (!request.doas.empty()) target += "&" + ProxyUserParameter(secret, visit);
+  return target + "&delegation=" + EncodeTokenForUrl(visit.token);
 }
 
 }  // namespace
@@ -94,11 +104,17 @@ std::vector<DatanodeId> DatanodesToAsk(const NamenodeView& view,
 StatusOr<HttpResponse> RedirectToDatanode(const NamenodeView& view, ClientProtocol& namenode,
                                           const webhdfs::Request& request) {
   RETURN_IF_ERROR(webhdfs::CheckNamesInPath(request.path));
+  // Otherwise a signed redirect could be exchanged for a new one, again and again.
+  if (IsLoggedInByTicket(*request.http) && request.http->HasQuery("namenoderpcaddress")) {
+    return webhdfs::BadParameter("namenoderpcaddress", "it is for a DataNode");
+  }
   ASSIGN_OR_RETURN(const std::vector<DatanodeInfo> replicas, ReplicasAtStart(namenode, request));
+  std::string target = SecondStepTarget(view, request);
+  if (view.security != nullptr) target = WithCredentials(view.security->secret(), request, target);
   const std::string excluded = request.Text("excludedatanodes");
   for (const DatanodeId& node : DatanodesToAsk(view, replicas, request.http->peer.host())) {
     if (IsExcluded(node, excluded)) continue;
-    std::string url = SecondStepUrl(view, node, request);
+    std::string url = WebUrl(HostPort{node.host_name, node.info_port}.ToString()) + target;
     if (request.no_redirect) return webhdfs::JsonAnswer("Location", url);
     HttpResponse response = HttpResponse::Empty(307);
     response.headers.Add("Location", std::move(url));

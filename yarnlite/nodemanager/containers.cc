@@ -140,6 +140,7 @@ StatusOr<int> NodeManager::Launch(Record* copy) {
   ASSIGN_OR_RETURN(copy->work_dir, MakeInOneOf(app_dirs, id.ToString()));
   RETURN_IF_ERROR(job_user.CheckOurs(copy->work_dir));
   ASSIGN_OR_RETURN(copy->log_dir, MakeInOneOf(log_dirs, ContainerLogDirectory("", id).substr(1)));
+  IgnoreError(RecordLogOwner(copy->log_dir, user), "the logs are then for administrators only");
   {
     MutexLock lock(mu_);
     const auto it = containers_.find(id);

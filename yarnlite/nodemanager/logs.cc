@@ -16,6 +16,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
+// A symbolic link whose target is the name. Unlike a file, it is made in one step.
+constexpr char kLogOwnerLink[] = ".owner";
+
 int64_t ModifiedMillis(const std::string& path) {
   struct stat info{};
   if (::lstat(path.c_str(), &info) != 0) return 0;
@@ -34,6 +37,22 @@ int64_t NewestBelow(const std::string& directory) {
 
 std::string ContainerLogDirectory(const std::string& log_dir, const ContainerId& id) {
   return log_dir + "/" + id.attempt.application.ToString() + "/" + id.ToString();
+}
+
+Status RecordLogOwner(const std::string& container_log_directory, const std::string& user) {
+  const fs::path link = fs::path(container_log_directory).replace_filename(kLogOwnerLink);
+  if (::symlink(user.c_str(), link.c_str()) == 0 || errno == EEXIST) return Status::Ok();
+  return ErrnoError("create " + link.string(), errno);
+}
+
+std::string LogOwner(const std::vector<std::string>& log_dirs, const ApplicationId& application) {
+  for (const std::string& log_dir : log_dirs) {
+    std::error_code error;
+    const fs::path owner =
+        fs::read_symlink(fs::path(log_dir) / application.ToString() / kLogOwnerLink, error);
+    if (!error) return owner.string();
+  }
+  return "";
 }
 
 std::vector<LogFile> ListLogs(const std::vector<std::string>& log_dirs,

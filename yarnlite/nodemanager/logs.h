@@ -24,6 +24,11 @@ struct LogFile {
 
 std::string ContainerLogDirectory(const std::string& log_dir, const ContainerId& id);
 
+// Logs outlive the NodeManager's memory of their application, so its user is recorded in the
+// application's log directory, where jobs cannot write. LogOwner is empty if there is no record.
+Status RecordLogOwner(const std::string& container_log_directory, const std::string& user);
+std::string LogOwner(const std::vector<std::string>& log_dirs, const ApplicationId& application);
+
 // Of all containers that ran here, by container and name.
 std::vector<LogFile> ListLogs(const std::vector<std::string>& log_dirs,
                               const ApplicationId& application);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cli/web_addresses.h"
+#include "cli/web_login.h"
 #include "common/base/web_url.h"
 #include "common/http/http_client.h"
 #include "common/io/env.h"
@@ -36,10 +37,9 @@ StatusOr<HostPort> FindActive(FileSystem* fs, const std::vector<HostPort>& serve
 }
 
 // Into the open file. Answers the name that the NameNode gives it.
-StatusOr<std::string> Download(const HostPort& server, File* file) {
+StatusOr<std::string> Download(const HostPort& server, const HttpHeaders& login, File* file) {
   HttpClient http({.timeout = kPatience});
-  HttpClientRequest request;
-  request.server = server;
+  HttpClientRequest request{.server = server, .headers = login};
   ASSIGN_OR_RETURN(const std::string user, CurrentUserName());
   request.target = "/imagetransfer?getimage=1&txid=latest&user.name=" + PercentEncode(user, "");
   ASSIGN_OR_RETURN(const HttpClientResponse response,
@@ -69,9 +69,10 @@ StatusOr<std::string> FetchImage(FileSystem* fs, const Configuration& conf, cons
   const std::string unfinished = (in_directory ? JoinPath(to, "fsimage") : to) + "." +
                                  std::to_string(getpid()) + ".unfinished";
   ASSIGN_OR_RETURN(const HostPort server, FindActive(fs, servers));
+  ASSIGN_OR_RETURN(const HttpHeaders login, NameNodeLoginHeaders(conf, fs->uri()));
   ASSIGN_OR_RETURN(const std::unique_ptr<File> file,
                    disk->Open(unfinished, OpenMode::kCreateTruncate, 0600));
-  const StatusOr<std::string> name = Download(server, file.get());
+  const StatusOr<std::string> name = Download(server, login, file.get());
   if (!name.ok()) {
     RETURN_IF_ERROR(disk->Remove(unfinished));
     return name.status();

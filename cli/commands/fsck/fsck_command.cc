@@ -8,6 +8,7 @@
 #include "cli/admin_connection.h"
 #include "cli/commands/fsck/damaged_files.h"
 #include "cli/web_addresses.h"
+#include "cli/web_login.h"
 #include "client/file_system.h"
 #include "common/base/text.h"
 #include "common/base/web_url.h"
@@ -82,27 +83,25 @@ std::string PercentEncoded(std::string_view text) {
 }
 
 // Hands the answer to `take`, piece by piece as it comes.
-Status AskFsck(const HostPort& server, const std::string& target,
+Status AskFsck(const HttpClientRequest& request,
                const std::function<void(std::string_view)>& take) {
   HttpClient http;
-  HttpClientRequest request;
-  request.server = server;
-  request.target = target;
+
   ASSIGN_OR_RETURN(const HttpClientResponse response,
                    http.Send(request, [&](std::string_view piece) {
                      take(piece);
                      return Status::Ok();
                    }));
   if (response.status == 200) return Status::Ok();
-  return UnavailableError(WebUrl(server.ToString()) + " answered " +
+  return UnavailableError(WebUrl(request.server.ToString()) + " answered " +
                           std::to_string(response.status) + ": " +
                           response.body.substr(0, response.body.find('\n')));
 }
 
 // Returns the exit code.
-StatusOr<int> PrintFsckReport(const HostPort& server, const std::string& target) {
+StatusOr<int> PrintFsckReport(const HttpClientRequest& request) {
   std::string tail;  // of what was printed, long enough to hold the verdict
-  RETURN_IF_ERROR(AskFsck(server, target, [&](std::string_view piece) {
+  RETURN_IF_ERROR(AskFsck(request, [&](std::string_view piece) {
     std::fwrite(piece.data(), 1, piece.size(), stdout);
     tail.append(piece);
     if (tail.size() > 16384) tail.erase(0, tail.size() - 8192);
@@ -117,15 +116,15 @@ StatusOr<int> PrintFsckReport(const HostPort& server, const std::string& target)
 }
 
 // The list comes in pages. Each names the cookie that asks for the next, and the last one is empty.
-StatusOr<int> PrintCorruptBlocks(const HostPort& server, const std::string& target,
-                                 const std::string& path) {
+StatusOr<int> PrintCorruptBlocks(const HttpClientRequest& request, const std::string& path) {
   int count = 0;
   std::string cookie;
   for (int before = -1; count > before;) {
     before = count;
     std::string page;
-    RETURN_IF_ERROR(AskFsck(server, cookie.empty() ? target : target + "&startblockafter=" + cookie,
-                            [&](std::string_view piece) { page.append(piece); }));
+    HttpClientRequest next = request;
+    if (!cookie.empty()) next.target += "&startblockafter=" + cookie;
+    RETURN_IF_ERROR(AskFsck(next, [&](std::string_view piece) { page.append(piece); }));
     for (const std::string& line : SplitNonEmpty(page, '\n')) {
       if (line.starts_with("Cookie:\t")) {
         cookie = PercentEncoded(line.substr(line.find('\t') + 1));
@@ -154,12 +153,13 @@ StatusOr<int> CheckPath(const Configuration& conf, const FsckLine& line) {
   ASSIGN_OR_RETURN(const std::vector<HostPort> servers, WebAddresses(conf, uri.authority));
   const std::string target = "/fsck?ugi=" + PercentEncoded(fs->user()) + line.parameters +
                              "&path=" + PercentEncoded(resolved);
+  ASSIGN_OR_RETURN(const HttpHeaders login, NameNodeLoginHeaders(conf, fs->uri()));
   StatusOr<int> code = UnavailableError("no NameNode has an HTTP address");
   for (const HostPort& server : servers) {
-    std::fprintf(stderr, "Connecting to namenode via http://%s%s\n", server.ToString().c_str(),
+    std::fprintf(stderr, "Connecting to namenode via %s%s\n", WebUrl(server.ToString()).c_str(),
                  target.c_str());
-    code = line.lists_corrupt ? PrintCorruptBlocks(server, target, line.path)
-                              : PrintFsckReport(server, target);
+    const HttpClientRequest request{.server = server, .target = target, .headers = login};
+    code = line.lists_corrupt ? PrintCorruptBlocks(request, line.path) : PrintFsckReport(request);
     if (code.ok()) break;
   }
   if (!code.ok() || *code != kExitError || !(line.cure.salvage || line.cure.remove)) return code;

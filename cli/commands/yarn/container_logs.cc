@@ -29,10 +29,13 @@ std::string LogTimeText(int64_t millis) {
   return text;
 }
 
-StatusOr<std::string> Get(HttpClient* client, const std::string& http_address,
-                          const std::string& target) {
+StatusOr<std::string> FetchLogList(HttpClient* client, const HttpHeaders& login,
+                                   const std::string& http_address, const std::string& target) {
   ASSIGN_OR_RETURN(const HostPort address, ParseHostPort(http_address));
-  ASSIGN_OR_RETURN(HttpClientResponse answer, client->Get(address, target));
+  ASSIGN_OR_RETURN(HttpClientResponse answer,
+                   client->Send({.server = address, .target = target, .headers = login}));
+  if (answer.status == 404) return std::string();  // A secure node that has none.
+  if (answer.status == 403) return PermissionDeniedError(std::string(Trim(answer.body)));
   if (answer.status != 200) {
     return UnavailableError(http_address + " answered " + std::to_string(answer.status) + " " +
                             answer.body);
@@ -60,13 +63,15 @@ StatusOr<std::vector<ContainerLog>> ParseLogList(std::string_view text, const No
   return logs;
 }
 
-std::vector<ContainerLog> FindLogs(const std::vector<NodeReport>& nodes,
-                                   const yarnlite::ApplicationId& application) {
+StatusOr<std::vector<ContainerLog>> FindLogs(const HttpHeaders& login,
+                                             const std::vector<NodeReport>& nodes,
+                                             const yarnlite::ApplicationId& application) {
   HttpClient client;
   std::vector<ContainerLog> all;
   for (const NodeReport& node : nodes) {
-    const auto text = Get(&client, node.http_address,
-                          "/ws/v1/node/applications/" + application.ToString() + "/logs");
+    const auto text = FetchLogList(&client, login, node.http_address,
+                                   "/ws/v1/node/applications/" + application.ToString() + "/logs");
+    if (text.status().code() == Code::kPermissionDenied) return text.status();
     auto logs =
         text.ok() ? ParseLogList(*text, node) : StatusOr<std::vector<ContainerLog>>(text.status());
     if (!logs.ok()) {
@@ -94,7 +99,8 @@ std::string LogEnding(const ContainerLog& log) {
   return "\n" + end + "\n" + std::string(end.size() + 50, '*') + "\n\n";
 }
 
-Status PrintLog(const ContainerLog& log, std::optional<int64_t> size, FILE* out) {
+Status PrintLog(const HttpHeaders& login, const ContainerLog& log, std::optional<int64_t> size,
+                FILE* out) {
   HttpClient client;
   ASSIGN_OR_RETURN(const HostPort address, ParseHostPort(log.node_http_address));
   const auto print = [out](std::string_view text) {
@@ -102,8 +108,7 @@ Status PrintLog(const ContainerLog& log, std::optional<int64_t> size, FILE* out)
     return Status::Ok();
   };
   RETURN_IF_ERROR(print(LogHeading(log)));
-  HttpClientRequest request;
-  request.server = address;
+  HttpClientRequest request{.server = address, .headers = login};
   request.target =
       "/node/containerlogs/" + log.container.ToString() + "/" + PercentEncode(log.name);
   // The place from which, or up to which, it is read.

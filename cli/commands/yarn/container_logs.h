@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/base/status.h"
+#include "common/http/http_message.h"
 #include "yarnlite/api/ids.h"
 #include "yarnlite/api/queue.h"
 
@@ -23,9 +24,10 @@ struct ContainerLog {
 };
 
 // Of all containers of the application, on all those nodes, by container and name. A node that
-// does not answer is told on stderr and left out.
-std::vector<ContainerLog> FindLogs(const std::vector<yarnlite::NodeReport>& nodes,
-                                   const yarnlite::ApplicationId& application);
+// does not answer is told on stderr and left out. Fails if the logs are another user's.
+StatusOr<std::vector<ContainerLog>> FindLogs(const HttpHeaders& login,
+                                             const std::vector<yarnlite::NodeReport>& nodes,
+                                             const yarnlite::ApplicationId& application);
 
 // What a NodeManager answers when asked for an application's logs.
 StatusOr<std::vector<ContainerLog>> ParseLogList(std::string_view text,
@@ -37,6 +39,7 @@ std::string LogEnding(const ContainerLog& log);
 
 // Heading, content, ending to `out`. `size`: only so many bytes of the content, from its end when
 // it is below 0.
-Status PrintLog(const ContainerLog& log, std::optional<int64_t> size, FILE* out);
+Status PrintLog(const HttpHeaders& login, const ContainerLog& log, std::optional<int64_t> size,
+                FILE* out);
 
 }  // namespace tusk::cli

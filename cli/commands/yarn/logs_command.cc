@@ -11,6 +11,7 @@
 
 #include "cli/commands/yarn/container_logs.h"
 #include "cli/commands/yarn/yarn_connection.h"
+#include "cli/web_login.h"
 #include "common/base/text.h"
 #include "common/config/configuration.h"
 #include "common/io/env.h"
@@ -155,7 +156,8 @@ bool Fits(const ContainerLog& log, const Wanted& wanted, int32_t last_attempt) {
 }
 
 // As Hadoop places them: FOLDER/HOST_PORT/CONTAINER.
-Status WriteLog(const ContainerLog& log, const Wanted& wanted, bool first_of_container) {
+Status WriteLog(const HttpHeaders& login, const ContainerLog& log, const Wanted& wanted,
+                bool first_of_container) {
   std::string node = log.node.ToString();
   std::ranges::replace(node, ':', '_');
   const std::string folder = JoinPath(wanted.folder, node);
@@ -163,26 +165,27 @@ Status WriteLog(const ContainerLog& log, const Wanted& wanted, bool first_of_con
   const std::string path = JoinPath(folder, log.container.ToString());
   FILE* const file = std::fopen(path.c_str(), first_of_container ? "w" : "a");
   if (file == nullptr) return ErrnoError("create " + path, errno);
-  const Status printed = PrintLog(log, wanted.size, file);
+  const Status printed = PrintLog(login, log, wanted.size, file);
   const bool written = std::ferror(file) == 0;
   if (std::fclose(file) != 0 || !written) return ErrnoError("write " + path, errno);
   return printed;
 }
 
-int PrintLogs(YarnClient* client, const Wanted& wanted) {
+int PrintLogs(YarnClient* client, const HttpHeaders& login, const Wanted& wanted) {
   const auto nodes = client->Nodes({NodeState::kRunning, NodeState::kUnhealthy});
   if (!nodes.ok()) return Complain("logs", nodes.status());
-  const auto logs = FindLogs(*nodes, *wanted.application);
+  const auto logs = FindLogs(login, *nodes, *wanted.application);
+  if (!logs.ok()) return Complain("logs", logs.status());
   int32_t last_attempt = 0;
-  for (const ContainerLog& log : logs) {
+  for (const ContainerLog& log : *logs) {
     last_attempt = std::max(last_attempt, log.container.attempt.attempt);
   }
   std::set<ContainerId> seen;
-  for (const ContainerLog& log : logs) {
+  for (const ContainerLog& log : *logs) {
     if (!Fits(log, wanted, last_attempt)) continue;
     const bool first = seen.insert(log.container).second;
-    const Status printed =
-        wanted.folder.empty() ? PrintLog(log, wanted.size, stdout) : WriteLog(log, wanted, first);
+    const Status printed = wanted.folder.empty() ? PrintLog(login, log, wanted.size, stdout)
+                                                 : WriteLog(login, log, wanted, first);
     if (!printed.ok()) return Complain("logs", printed);
   }
   if (!seen.empty()) return kExitOk;
@@ -220,7 +223,9 @@ int RunLogs(Invocation& invocation) {
   }
   const auto client = ConnectYarn(invocation);
   if (!client.ok()) return Complain("logs", client.status());
-  return PrintLogs(client->get(), wanted);
+  const StatusOr<HttpHeaders> login = LoginHeaders(invocation.conf);
+  if (!login.ok()) return Complain("logs", login.status());
+  return PrintLogs(client->get(), *login, wanted);
 }
 
 }  // namespace

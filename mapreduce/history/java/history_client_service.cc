@@ -6,6 +6,7 @@
 
 #include "common/base/path.h"
 #include "common/concurrent/mutex.h"
+#include "mapreduce/history/history_access.h"
 #include "mapreduce/history/java/history_file.h"
 
 namespace tusk::mapreduce {
@@ -18,32 +19,36 @@ constexpr int64_t kLargestHistoryFile = 256 << 20;
 
 class HistoryClientService {
  public:
-  HistoryClientService(std::shared_ptr<FileSystem> file_system, std::string directory)
-      : file_system_(std::move(file_system)), directory_(std::move(directory)) {}
+  HistoryClientService(std::shared_ptr<FileSystem> file_system, std::string directory,
+                       const ServerSecurity* security)
+      : file_system_(std::move(file_system)),
+        directory_(std::move(directory)),
+        security_(security) {}
 
-  Status GetJobReport(const JobRequestProto& in, GetJobReportResponseProto* out) {
-    const StatusOr<SharedJob> job = Find(in.job_id());
+  Status GetJobReport(const User& user, const JobRequestProto& in, GetJobReportResponseProto* out) {
+    const StatusOr<SharedJob> job = Find(user, in.job_id());
     if (job.ok()) *out->mutable_job_report() = (*job)->report;
     return job.status().code() == Code::kNotFound ? Status::Ok() : job.status();
   }
 
-  Status GetCounters(const JobRequestProto& in, GetCountersResponseProto* out) {
-    ASSIGN_OR_RETURN(const SharedJob job, Find(in.job_id()));
+  Status GetCounters(const User& user, const JobRequestProto& in, GetCountersResponseProto* out) {
+    ASSIGN_OR_RETURN(const SharedJob job, Find(user, in.job_id()));
     *out->mutable_counters() = job->counters;
     return Status::Ok();
   }
 
-  Status GetTaskReports(const GetTaskReportsRequestProto& in, GetTaskReportsResponseProto* out) {
-    ASSIGN_OR_RETURN(const SharedJob job, Find(in.job_id()));
+  Status GetTaskReports(const User& user, const GetTaskReportsRequestProto& in,
+                        GetTaskReportsResponseProto* out) {
+    ASSIGN_OR_RETURN(const SharedJob job, Find(user, in.job_id()));
     for (const auto& [id, task] : job->tasks) {
       if (task.task_id().task_type() == in.task_type()) *out->add_task_reports() = task;
     }
     return Status::Ok();
   }
 
-  Status GetCompletions(const GetTaskAttemptCompletionEventsRequestProto& in,
+  Status GetCompletions(const User& user, const GetTaskAttemptCompletionEventsRequestProto& in,
                         GetTaskAttemptCompletionEventsResponseProto* out) {
-    ASSIGN_OR_RETURN(const SharedJob job, Find(in.job_id()));
+    ASSIGN_OR_RETURN(const SharedJob job, Find(user, in.job_id()));
     for (size_t i = std::max(in.from_event_id(), 0);
          i < job->completions.size() && out->completion_events_size() < in.max_events(); ++i) {
       *out->add_completion_events() = job->completions[i];
@@ -51,8 +56,9 @@ class HistoryClientService {
     return Status::Ok();
   }
 
-  Status GetDiagnostics(const GetDiagnosticsRequestProto& in, GetDiagnosticsResponseProto* out) {
-    ASSIGN_OR_RETURN(const SharedJob job, Find(in.task_attempt_id().task_id().job_id()));
+  Status GetDiagnostics(const User& user, const GetDiagnosticsRequestProto& in,
+                        GetDiagnosticsResponseProto* out) {
+    ASSIGN_OR_RETURN(const SharedJob job, Find(user, in.task_attempt_id().task_id().job_id()));
     const auto error = job->attempt_errors.find(AttemptIdText(in.task_attempt_id()));
     if (error != job->attempt_errors.end()) out->add_diagnostics(error->second);
     return Status::Ok();
@@ -61,30 +67,40 @@ class HistoryClientService {
  private:
   using SharedJob = std::shared_ptr<const JavaJob>;
 
-  StatusOr<SharedJob> Find(const JobIdProto& id) EXCLUDES(mu_) {
+  Status CheckMayView(const User& user, const std::string& owner) const {
+    if (security_ == nullptr) return Status::Ok();
+    return security_->CheckOwnerOrAdministrator(user, owner, "a job's history");
+  }
+
+  StatusOr<SharedJob> Find(const User& user, const JobIdProto& id) EXCLUDES(mu_) {
     {
       MutexLock lock(mu_);
       for (const SharedJob& job : recent_) {
-        if (JobIdText(job->report.job_id()) == JobIdText(id)) return job;
+        if (JobIdText(job->report.job_id()) != JobIdText(id)) continue;
+        if (CheckMayView(user, job->report.user()).ok()) return job;
       }
     }
-    ASSIGN_OR_RETURN(JavaJob job, Read(id));
+    ASSIGN_OR_RETURN(JavaJob job, Read(user, id));
     MutexLock lock(mu_);
     if (recent_.size() == kJobsKept) recent_.pop_front();
     return recent_.emplace_back(std::make_shared<const JavaJob>(std::move(job)));
   }
 
-  StatusOr<JavaJob> Read(const JobIdProto& id) const {
-    ASSIGN_OR_RETURN(const std::string path, FileOf(JobIdText(id)));
-    ASSIGN_OR_RETURN(const std::string bytes, file_system_->ReadFile(path, kLargestHistoryFile));
+  StatusOr<JavaJob> Read(const User& user, const JobIdProto& id) const {
+    ASSIGN_OR_RETURN(const FileEntry file, FileOf(user, JobIdText(id)));
+    const std::string& path = file.path;
+    const std::string source = security_ != nullptr ? PathOfInode(file.status) : path;
+    ASSIGN_OR_RETURN(const std::string bytes, file_system_->ReadFile(source, kLargestHistoryFile));
     StatusOr<JavaJob> job = ParseHistoryFile(id, bytes);
     if (!job.ok()) return job.status().WithContext(path);
+    if (security_ != nullptr) job->report.set_user(file.status.owner);
     job->report.set_history_file(path);
     job->report.set_job_file(path.substr(0, path.rfind('/') + 1) + JobIdText(id) + "_conf.xml");
     return job;
   }
 
-  StatusOr<std::string> FileOf(const std::string& job) const {
+  StatusOr<FileEntry> FileOf(const User& caller, const std::string& job) const {
+    Status allowed;
     ASSIGN_OR_RETURN(const std::vector<FileEntry> users, file_system_->ListStatus(directory_));
     for (const FileEntry& user : users) {
       // The job's settings have a name that is known, so only one user's folder has to be listed.
@@ -97,8 +113,11 @@ class HistoryClientService {
       // Each attempt of the master may have left one.
       const auto newest = std::ranges::max_element(
           files, {}, [](const FileEntry& file) { return file.status.modification_time_ms; });
-      if (newest != files.end()) return newest->path;
+      if (newest == files.end()) continue;
+      allowed = CheckMayView(caller, newest->status.owner);
+      if (allowed.ok()) return *newest;
     }
+    RETURN_IF_ERROR(allowed);
     return NotFoundError("Unknown Job " + job + ": " + directory_ + " has no history of it that " +
                          file_system_->user() + " can read");
   }
@@ -106,6 +125,7 @@ class HistoryClientService {
   // Constant after construction.
   const std::shared_ptr<FileSystem> file_system_;
   const std::string directory_;
+  const ServerSecurity* const security_;
 
   Mutex mu_;
   std::deque<SharedJob> recent_ GUARDED_BY(mu_);
@@ -114,18 +134,20 @@ class HistoryClientService {
 }  // namespace
 
 RpcProtocol MakeHistoryClientProtocol(std::shared_ptr<FileSystem> file_system,
-                                      std::string directory) {
+                                      std::string directory, const ServerSecurity* security) {
   using Service = HistoryClientService;
-  const auto service = std::make_shared<Service>(std::move(file_system), std::move(directory));
+  const auto service =
+      std::make_shared<Service>(std::move(file_system), std::move(directory), security);
   RpcProtocol protocol("org.apache.hadoop.mapreduce.v2.api.HSClientProtocolPB");
-  const auto on = [&]<class In, class Out>(const char* name,
-                                           Status (Service::*handler)(const In&, Out*)) {
+  const auto on = [&]<class In, class Out>(
+                      const char* name, Status (Service::*handler)(const User&, const In&, Out*)) {
     protocol.Register<In, Out>(
         name,
-        [service, handler](RpcCall&, const In& in, Out* out) {
-          return (*service.*handler)(in, out);
+        [service, handler](RpcCall& call, const In& in, Out* out) {
+          return (*service.*handler)(call.user(), in, out);
         },
         RpcRun::kSlow);
+    protocol.Allow(Access::kOwner, {name});
   };
   on("getJobReport", &Service::GetJobReport);
   on("getCounters", &Service::GetCounters);

@@ -12,10 +12,12 @@
 
 #include "client/file_system.h"
 #include "common/rpc/rpc_call.h"
+#include "common/rpc/server_security.h"
 
 namespace tusk::mapreduce {
 
+// `security` is null without secure mode, and outlives the protocol.
 RpcProtocol MakeHistoryClientProtocol(std::shared_ptr<FileSystem> file_system,
-                                      std::string directory);
+                                      std::string directory, const ServerSecurity* security);
 
 }  // namespace tusk::mapreduce

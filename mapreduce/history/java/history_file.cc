@@ -7,6 +7,7 @@
 
 #include "common/base/json.h"
 #include "common/base/text.h"
+#include "common/base/web_url.h"
 #include "mapreduce/formats/avro_values.h"
 
 namespace tusk::mapreduce {
@@ -71,8 +72,8 @@ class JavaJobBuilder {
     }
     attempt.start_ms = event["startTime"].Int();
     attempt.host = event["trackerName"].String();
-    attempt.log_url = fmt::format("http://{}:{}/node/containerlogs/{}", attempt.host,
-                                  event["httpPort"].Int(), event["containerId"].String());
+    const std::string node = fmt::format("{}:{}", attempt.host, event["httpPort"].Int());
+    attempt.log_url = WebUrl(node) + "/node/containerlogs/" + event["containerId"].String();
     return Status::Ok();
   }
 

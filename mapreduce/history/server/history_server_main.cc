@@ -13,8 +13,11 @@
 #include "common/http/cluster_links.h"
 #include "common/http/daemon_page.h"
 #include "common/http/http_server.h"
+#include "common/httpauth/authenticator.h"
 #include "common/net/own_host.h"
 #include "common/rpc/server.h"
+#include "common/rpc/server_security.h"
+#include "common/rpc/service_policy.h"
 #include "mapreduce/history/java/history_client_service.h"
 #include "mapreduce/history/java/java_report.h"
 #include "mapreduce/history/job_page.h"
@@ -27,12 +30,20 @@ namespace {
 constexpr Duration kScanEvery = std::chrono::minutes(3);
 constexpr size_t kJobsListed = 2000;
 
-HttpResponse ListPage(JobHistory& history, const PageHeader& header) {
+OwnerCheck RightsOfVisitor(const ServerSecurity* security, const HttpRequest& request) {
+  if (security == nullptr) return AllowAnyOwner;
+  return [security, user = *request.user](const std::string& owner) {
+    return security->CheckOwnerOrAdministrator(user, owner, "a job's history");
+  };
+}
+
+HttpResponse ListPage(JobHistory& history, const OwnerCheck& may_view, const PageHeader& header) {
   Html body;
   if (const Status scanned = history.Scan(); !scanned.ok()) {
     body = HtmlAlert("Jobs may be missing: " + scanned.message());
   }
   std::vector<FinishedJob> jobs = history.Jobs();
+  std::erase_if(jobs, [&](const FinishedJob& job) { return !may_view(job.user).ok(); });
   if (jobs.size() > kJobsListed) {
     body +=
         HtmlParagraph(Markup("These are the newest {} of {} jobs.", {kJobsListed, jobs.size()}));
@@ -61,21 +72,23 @@ HttpResponse ListPage(JobHistory& history, const PageHeader& header) {
 }
 
 // Hadoop's tools write a job's id as "job_...", YARN as "application_...".
-StatusOr<ProgramReport> FindReport(const JobHistory& history, const std::string& id) {
-  return history.Find(id.starts_with("job_") ? "application" + id.substr(3) : id);
+StatusOr<ProgramReport> FindReport(const JobHistory& history, const OwnerCheck& may_view,
+                                   const std::string& id) {
+  return history.Find(id.starts_with("job_") ? "application" + id.substr(3) : id, may_view);
 }
 
-HttpResponse JobPage(const JobHistory& history, const PageHeader& header, const std::string& id) {
-  const auto report = FindReport(history, id);
+HttpResponse JobPage(const JobHistory& history, const OwnerCheck& may_view,
+                     const PageHeader& header, const std::string& id) {
+  const auto report = FindReport(history, may_view, id);
   if (!report.ok()) return ErrorPage(header, report.status());
   return HttpResponse::Html(
       RenderJobPage(report->status, report->detail, report->status.finish_ms, header));
 }
 
 // The ResourceManager's list links here, because only the report names the failed task.
-HttpResponse ToFailedTaskLog(const JobHistory& history, const PageHeader& header,
-                             const std::string& id) {
-  const auto report = FindReport(history, id);
+HttpResponse ToFailedTaskLog(const JobHistory& history, const OwnerCheck& may_view,
+                             const PageHeader& header, const std::string& id) {
+  const auto report = FindReport(history, may_view, id);
   if (!report.ok()) return ErrorPage(header, report.status());
   const std::string url = FailedTaskLogUrl(report->status, report->detail);
   if (url.empty()) return ErrorPage(header, NotFoundError("no task has made " + id + " fail"));
@@ -90,17 +103,23 @@ StatusOr<HostPort> ListenAddress(const Configuration& conf, const StringKey& key
 }
 
 StatusOr<std::unique_ptr<RpcServer>> ServeJavaClients(
-    const Configuration& conf, const std::shared_ptr<FileSystem>& file_system, Executor* executor) {
+    const Configuration& conf, const std::shared_ptr<FileSystem>& file_system,
+    ServerSecurity* security, ServicePolicy* policy, GroupMapping* groups, Executor* executor) {
   ASSIGN_OR_RETURN(HostPort address, ListenAddress(conf, keys::kHistoryAddress));
   // Without the key Java's clients dial 0.0.0.0, which leads to their own machine's loopback.
   if (!conf.IsSet(keys::kHistoryAddress.name)) address.host += ",127.0.0.1";
   ASSIGN_OR_RETURN(const std::string directory, conf.Get(keys::kJavaHistoryDir));
   RpcServerOptions options{.host = address.host, .port = address.port, .io_threads = 1};
-  // Everybody may read every job, as on the pages, so it does not matter for whom a caller acts.
-  options.proxy_authorizer = [](const User&, const std::string&) { return Status::Ok(); };
-  options.calls_need_groups = false;
-  auto server = std::make_unique<RpcServer>(std::move(options), nullptr, executor);
-  server->Add(MakeHistoryClientProtocol(file_system, directory));
+  if (security != nullptr) {
+    security->Configure(&options);
+  } else {
+    // Everybody may read every job, as on the pages, so it does not matter for whom a caller acts.
+    options.proxy_authorizer = [](const User&, const std::string&) { return Status::Ok(); };
+  }
+  options.calls_need_groups = security != nullptr || policy->enabled();
+  auto server = std::make_unique<RpcServer>(std::move(options), groups, executor);
+  server->Add(policy->Authorized("security.mrhs.client.protocol.acl",
+                                 MakeHistoryClientProtocol(file_system, directory, security)));
   RETURN_IF_ERROR(server->Start().WithContext(keys::kHistoryAddress.name));
   return server;
 }
@@ -109,7 +128,8 @@ Status Run(const Configuration& conf, const std::vector<std::string>& words) {
   RETURN_IF_ERROR(RefuseWords(words));
   RETURN_IF_ERROR(BeginDaemon("historyserver", conf));
   RETURN_IF_ERROR(CheckDaemonSecurity(conf));
-  JobHistoryOptions options;
+  ASSIGN_OR_RETURN(const auto security, ServerSecurity::Open(conf));
+  JobHistoryOptions options{.secure = security != nullptr};
   ASSIGN_OR_RETURN(options.staging_directory, conf.Get(keys::kStagingDir));
   ASSIGN_OR_RETURN(options.done_directory, conf.Get(keys::kHistoryDoneDir));
   ASSIGN_OR_RETURN(options.max_age_ms, conf.Get(keys::kHistoryMaxAgeMs));
@@ -120,24 +140,32 @@ Status Run(const Configuration& conf, const std::vector<std::string>& words) {
 
   // The address may be that of Hadoop's own history server, which is no reason to show no pages.
   ThreadPool readers("java-history", 2);
-  const auto java = ServeJavaClients(conf, file_system, &readers);
+  ASSIGN_OR_RETURN(const auto policy, ServicePolicy::Open(conf));
+  ASSIGN_OR_RETURN(const auto group_options, GroupMappingOptions::FromConfiguration(conf));
+  GroupMapping groups(group_options, &readers, Clock::Real());
+  const auto java =
+      ServeJavaClients(conf, file_system, security.get(), policy.get(), &groups, &readers);
   if (!java.ok()) LOG_WARN("Java's clients are not served here: {}", java.status());
 
   ASSIGN_OR_RETURN(const HostPort address, ListenAddress(conf, keys::kHistoryWebAddress));
   HttpServer web({.bind = address, .threads = 4});
-  const auto header = [links = ClusterLinks::ForYarn(conf)](const HttpRequest& request) {
+  const ClusterLinks links = ClusterLinks::ForYarn(conf);
+  const auto rights = std::bind_front(RightsOfVisitor, security.get());
+  const auto header = [&links](const HttpRequest& request) {
     return links.Header(request, ClusterPart::kHistory);
   };
   for (const char* path : {"/", "/jobhistory"}) {
-    web.Route("GET", path, Access::kUser,
-              [&](HttpRequest& request) { return ListPage(history, header(request)); });
+    web.Route("GET", path, Access::kOwner, [&](HttpRequest& request) {
+      return ListPage(history, rights(request), header(request));
+    });
   }
   web.Route("GET", "/jobhistory/job/{id}", Access::kOwner, [&](HttpRequest& request) {
-    return JobPage(history, header(request), request.parameters["id"]);
+    return JobPage(history, rights(request), header(request), request.parameters["id"]);
   });
   web.Route("GET", "/jobhistory/job/{id}/log", Access::kOwner, [&](HttpRequest& request) {
-    return ToFailedTaskLog(history, header(request), request.parameters["id"]);
+    return ToFailedTaskLog(history, rights(request), header(request), request.parameters["id"]);
   });
+  RequireLogin(&web, security.get(), links);
   RETURN_IF_ERROR(web.Start().WithContext(keys::kHistoryWebAddress.name));
   LOG_INFO("history server is up web={}", address.ToString());
 

@@ -6,6 +6,7 @@
 #include "common/base/log.h"
 #include "common/base/path.h"
 #include "common/http/daemon_page.h"
+#include "common/security/user_database.h"
 #include "mapreduce/history/job_tasks.h"
 
 namespace tusk::mapreduce {
@@ -69,14 +70,17 @@ Status JobHistory::ScanStaging() {
     const auto applications = List(user.path + "/.staging");
     if (!applications.ok()) continue;
     for (const FileEntry& application : *applications) {
-      const std::string id = BaseName(application.path);
+      const std::string id = UnclaimedId(BaseName(application.path), application.status.owner);
       if (!IsApplicationId(id) || Knows(id) || IsTooOld(application.status)) continue;
-      if (Status kept = Keep(id, application.path + "/report"); !kept.ok()) status = kept;
+      if (Status kept = Keep(id, application.path + "/report", application.status.owner);
+          !kept.ok())
+        status = kept;
     }
   }
-  for (const auto& [id, file] : JavaHistories()) {
+  for (const auto& [job, file] : JavaHistories()) {
+    const std::string id = UnclaimedId(job, file.status.owner);
     if (Knows(id) || IsTooOld(file.status)) continue;
-    if (Status kept = Keep(id, file.path); !kept.ok()) status = kept;
+    if (Status kept = Keep(id, file.path, file.status.owner); !kept.ok()) status = kept;
   }
   return status;
 }
@@ -96,7 +100,7 @@ std::map<std::string, FileEntry> JobHistory::JavaHistories() const {
   return newest;
 }
 
-Status JobHistory::Keep(const std::string& id, const std::string& path) {
+Status JobHistory::Keep(const std::string& id, const std::string& path, const std::string& owner) {
   const auto original = file_system_->GetStatus(path);
   if (!original.ok() || IsTooOld(*original)) return Status::Ok();
   const auto report = Read(path);
@@ -104,6 +108,7 @@ Status JobHistory::Keep(const std::string& id, const std::string& path) {
     LOG_WARN("a report is left out path={}: {}", path, report.status());
     return Status::Ok();
   }
+  if (options_.secure && report->status.user != owner) return Status::Ok();
   // Java's jobs and the history servers of other users write there too.
   RETURN_IF_ERROR(client::MakeSharedDirectory(*file_system_, options_.done_directory));
   const std::string partial = options_.done_directory + "/.partial-" + file_system_->user();
@@ -117,16 +122,22 @@ Status JobHistory::Keep(const std::string& id, const std::string& path) {
   return Status::Ok();
 }
 
-StatusOr<ProgramReport> JobHistory::Find(const std::string& id) const {
+StatusOr<ProgramReport> JobHistory::Find(const std::string& id, const OwnerCheck& may_view) const {
   if (!IsApplicationId(id)) return InvalidArgumentError(id + " is not a job id");
-  if (auto kept = Read(options_.done_directory + "/" + id); kept.ok()) return kept;
+  Status refusal;
+  const OwnerCheck check = [&](const std::string& owner) {
+    refusal = may_view(owner);
+    return refusal;
+  };
+  if (auto kept = Read(options_.done_directory + "/" + id, check); kept.ok()) return kept;
   ASSIGN_OR_RETURN(const std::vector<FileEntry> users, List(options_.staging_directory));
   for (const FileEntry& user : users) {
-    auto report = Read(user.path + "/.staging/" + id + "/report");
+    auto report = Read(user.path + "/.staging/" + id + "/report", check);
     if (report.ok() || report.status().code() == Code::kDataLoss) return report;
   }
   const std::map<std::string, FileEntry> java = JavaHistories();
-  if (const auto file = java.find(id); file != java.end()) return Read(file->second.path);
+  if (const auto file = java.find(id); file != java.end()) return Read(file->second.path, check);
+  RETURN_IF_ERROR(refusal);
   return NotFoundError("there is no report of " + id + " that " + file_system_->user() +
                        " can read: the job still runs, its driver was killed, or it is too old");
 }
@@ -139,12 +150,27 @@ std::vector<FinishedJob> JobHistory::Jobs() const {
   return jobs;
 }
 
-StatusOr<ProgramReport> JobHistory::Read(const std::string& path) const {
+StatusOr<ProgramReport> JobHistory::Read(const std::string& path,
+                                         const OwnerCheck& may_view) const {
+  if (!options_.secure) return Parse(path, path);
+  ASSIGN_OR_RETURN(const FileStatus file, file_system_->GetStatus(path));
+  // Our own copies name the owner of their original.
+  const bool is_copy = file.owner == file_system_->user() && IsApplicationId(BaseName(path));
+  if (!is_copy) RETURN_IF_ERROR(may_view(file.owner));
+  ASSIGN_OR_RETURN(ProgramReport report, Parse(path, PathOfInode(file)));
+  if (!is_copy) report.status.user = file.owner;
+  RETURN_IF_ERROR(may_view(report.status.user));
+  return report;
+}
+
+StatusOr<ProgramReport> JobHistory::Parse(const std::string& path,
+                                          const std::string& source) const {
   if (const std::string id = ApplicationOfJavaHistory(path); !id.empty()) {
-    ASSIGN_OR_RETURN(const std::string history, file_system_->ReadFile(path, kLargestJavaHistory));
+    ASSIGN_OR_RETURN(const std::string history,
+                     file_system_->ReadFile(source, kLargestJavaHistory));
     return options_.parse_java(id, history);
   }
-  ASSIGN_OR_RETURN(const std::string bytes, file_system_->ReadFile(path, kLargestReport));
+  ASSIGN_OR_RETURN(const std::string bytes, file_system_->ReadFile(source, kLargestReport));
   return DecodeReport(bytes);
 }
 
@@ -158,6 +184,13 @@ bool JobHistory::IsTooOld(const FileStatus& file) const {
   return file.modification_time_ms < clock_->WallMillis() - options_.max_age_ms;
 }
 
+std::string JobHistory::UnclaimedId(std::string id, const std::string& owner) const {
+  if (!options_.secure) return id;
+  MutexLock lock(mu_);
+  while (jobs_.contains(id) && jobs_.at(id).user != owner) id += "_1";
+  return id;
+}
+
 bool JobHistory::Knows(const std::string& id) const {
   MutexLock lock(mu_);
   return jobs_.contains(id);
@@ -169,7 +202,7 @@ void JobHistory::Remember(const std::string& id, const ProgramReport& report) {
   MutexLock lock(mu_);
   jobs_[id] = {id,
                status.name.substr(0, kLongestName),
-               status.user.substr(0, kLongestName),
+               status.user.substr(0, kMaxUserNameBytes),
                status.state,
                status.start_ms,
                status.finish_ms,

@@ -17,6 +17,7 @@
 #include "client/file_system.h"
 #include "common/base/clock.h"
 #include "common/concurrent/mutex.h"
+#include "mapreduce/history/history_access.h"
 #include "mapreduce/rpc/job_codec.h"
 
 namespace tusk::mapreduce {
@@ -29,6 +30,7 @@ struct JobHistoryOptions {
   std::string java_directory;
   StatusOr<ProgramReport> (*parse_java)(const std::string& application_id,
                                         std::string_view history) = nullptr;
+  bool secure = false;  // See history_access.h.
 };
 
 struct FinishedJob {
@@ -52,15 +54,22 @@ class JobHistory {
   // The newest job comes first.
   std::vector<FinishedJob> Jobs() const EXCLUDES(mu_);
   // It also finds a job that has ended since the last scan.
-  StatusOr<ProgramReport> Find(const std::string& application_id) const;
+  StatusOr<ProgramReport> Find(const std::string& application_id,
+                               const OwnerCheck& may_view = AllowAnyOwner) const;
 
  private:
   Status ScanDone() EXCLUDES(mu_);
   Status ScanStaging() EXCLUDES(mu_);
   // Returns the newest history file of each Java job, by application id.
   std::map<std::string, FileEntry> JavaHistories() const;
-  Status Keep(const std::string& application_id, const std::string& path) EXCLUDES(mu_);
-  StatusOr<ProgramReport> Read(const std::string& path) const;
+  Status Keep(const std::string& application_id, const std::string& path, const std::string& owner)
+      EXCLUDES(mu_);
+  StatusOr<ProgramReport> Read(const std::string& path,
+                               const OwnerCheck& may_view = AllowAnyOwner) const;
+  // `source` is the path by which the file at `path` is opened.
+  StatusOr<ProgramReport> Parse(const std::string& path, const std::string& source) const;
+  // Anybody can write a report under the id of another's job. The later one is kept under a longer id.
+  std::string UnclaimedId(std::string application_id, const std::string& owner) const EXCLUDES(mu_);
   // A directory that is not there yet counts as empty.
   StatusOr<std::vector<FileEntry>> List(const std::string& directory) const;
   bool IsTooOld(const FileStatus& file) const;

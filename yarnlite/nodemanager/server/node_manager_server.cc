@@ -19,6 +19,7 @@
 #include "common/config/resource_managers.h"
 #include "common/config/yarn_keys.h"
 #include "common/http/http_server.h"
+#include "common/httpauth/authenticator.h"
 #include "common/net/own_host.h"
 #include "common/rpc/server.h"
 #include "common/rpc/server_security.h"
@@ -349,7 +350,9 @@ StatusOr<std::unique_ptr<NodeManagerServer>> NodeManagerServer::Start(
   parts.web =
       std::make_unique<HttpServer>(HttpServerOptions{.bind = options.web_address, .threads = 2});
   AddMetricsRoutes(parts.web.get(), &parts.registry);
-  AddNodePages(parts.web.get(), core, ClusterLinks::ForYarn(options.conf));
+  const ClusterLinks links = ClusterLinks::ForYarn(options.conf);
+  AddNodePages(parts.web.get(), core, parts.security.get(), links);
+  RequireLogin(parts.web.get(), parts.security.get(), links);
   RETURN_IF_ERROR(parts.web->Start());
   parts.file_server = std::make_unique<HttpServer>(
       HttpServerOptions{.bind = options.file_service_address, .threads = 8});

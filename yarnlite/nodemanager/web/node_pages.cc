@@ -134,14 +134,41 @@ HttpResponse ApplicationLogs(const NodeManager& core, const std::string& text) {
   return HttpResponse::Text(200, lines);
 }
 
+StatusOr<ApplicationId> ApplicationOfLogs(HttpRequest& request) {
+  if (request.parameters.contains("application"))
+    return ApplicationId::Parse(request.parameters["application"]);
+  ASSIGN_OR_RETURN(const ContainerId container,
+                   ContainerId::Parse(request.parameters["container"]));
+  return container.attempt.application;
+}
+
+Status CheckMayReadLogs(const NodeManager& core, const ServerSecurity* security,
+                        HttpRequest& request) {
+  if (security == nullptr) return Status::Ok();
+  ASSIGN_OR_RETURN(const ApplicationId id, ApplicationOfLogs(request));
+  const std::vector<std::string>& log_dirs = core.options().log_dirs;
+  const std::string owner = LogOwner(log_dirs, id);
+  if (owner.empty() && ListLogs(log_dirs, id).empty()) {
+    return NotFoundError("no logs of " + id.ToString() + " on this node");
+  }
+  return security->CheckOwnerOrAdministrator(*request.user, owner, "the log of " + id.ToString());
+}
+
 }  // namespace
 
-void AddNodePages(HttpServer* server, const NodeManager* core, const ClusterLinks& links) {
+void AddNodePages(HttpServer* server, const NodeManager* core, const ServerSecurity* security,
+                  const ClusterLinks& links) {
   for (const char* path : {"/", "/node"}) {
     server->Route("GET", path, Access::kUser, [core, links](HttpRequest& request) {
       return StatePage(*core, links.Header(request, ClusterPart::kWorkers));
     });
   }
+  const auto add_logs = [&](const std::string& pattern, const HttpHandler& handler) {
+    server->Route("GET", pattern, Access::kOwner, [core, security, handler](HttpRequest& request) {
+      const Status allowed = CheckMayReadLogs(*core, security, request);
+      return allowed.ok() ? handler(request) : HttpResponse::Error(allowed);
+    });
+  };
   const auto list = [core, links](HttpRequest& request) {
     return LogListPage(*core, links.Header(request, ClusterPart::kWorkers),
                        request.parameters["container"]);
@@ -149,17 +176,15 @@ void AddNodePages(HttpServer* server, const NodeManager* core, const ClusterLink
   const auto text = [core](HttpRequest& request) { return LogText(*core, request); };
   // Hadoop has the same pages in two places, with the application's owner in their address.
   for (const std::string place : {"/node/containerlogs", "/containerlogs"}) {
-    server->Route("GET", place + "/{container}", Access::kOwner, list);
-    server->Route("GET", place + "/{container}/{file}", Access::kOwner,
-                  [core, list, text](HttpRequest& request) {
-                    return NamesOwner(*core, request) ? list(request) : text(request);
-                  });
-    server->Route("GET", place + "/{container}/{user}/{file}", Access::kOwner, text);
+    add_logs(place + "/{container}", list);
+    add_logs(place + "/{container}/{file}", [core, list, text](HttpRequest& request) {
+      return NamesOwner(*core, request) ? list(request) : text(request);
+    });
+    add_logs(place + "/{container}/{user}/{file}", text);
   }
-  server->Route("GET", "/ws/v1/node/applications/{application}/logs", Access::kOwner,
-                [core](HttpRequest& request) {
-                  return ApplicationLogs(*core, request.parameters["application"]);
-                });
+  add_logs("/ws/v1/node/applications/{application}/logs", [core](HttpRequest& request) {
+    return ApplicationLogs(*core, request.parameters["application"]);
+  });
 }
 
 MetricsBean AddNodeBean(MetricsRegistry* registry, const NodeManager* core,

@@ -11,13 +11,15 @@
 #include "common/http/cluster_links.h"
 #include "common/http/http_server.h"
 #include "common/metrics/registry.h"
+#include "common/rpc/server_security.h"
 #include "yarnlite/nodemanager/localizer.h"
 #include "yarnlite/nodemanager/node_manager.h"
 
 namespace tusk::yarnlite {
 
-// `core` outlives the server.
-void AddNodePages(HttpServer* server, const NodeManager* core, const ClusterLinks& links);
+// `core` outlives the server, and so does `security`, which is null without secure mode.
+void AddNodePages(HttpServer* server, const NodeManager* core, const ServerSecurity* security,
+                  const ClusterLinks& links);
 
 // The bean NodeManagerMetrics, with Hadoop's attribute names where it has them.
 MetricsBean AddNodeBean(MetricsRegistry* registry, const NodeManager* core,

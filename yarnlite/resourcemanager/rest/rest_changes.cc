@@ -6,6 +6,7 @@
 #include "common/config/configuration.h"
 #include "common/config/http_keys.h"
 #include "common/config/yarn_keys.h"
+#include "common/http/request_user.h"
 #include "yarnlite/api/text_limits.h"
 #include "yarnlite/resourcemanager/rest/rest_answers.h"
 #include "yarnlite/resourcemanager/rest/submission_json.h"
@@ -29,7 +30,9 @@ Status CheckMayChange(const RestChangeOptions& options, const HttpRequest& reque
         "This ResourceManager is not known as " + std::string(request.headers.Get("Host")) +
         ": use its IP address, or add the name to " + std::string(keys::kHttpAllowedHosts.name));
   }
-  if (request.HasQuery("doAs")) return InvalidArgumentError("doAs is not supported: use user.name");
+  if (request.HasQuery("doAs"))
+    return InvalidArgumentError(std::string("doAs is not supported: use ") +
+                                (request.user ? "that user's token" : "user.name"));
   return CheckLength("user.name", request.Query("user.name"), kMaxNameBytes);
 }
 
@@ -59,7 +62,7 @@ StatusOr<HttpResponse> KillByRest(ResourceManager* core, const User& user, HttpR
   const Status killed =
       core->Kill(user, before.id, body->view()["diagnostics"].String(), request.peer.host())
           .status();
-  if (killed.code() == Code::kPermissionDenied && !request.HasQuery("user.name")) {
+  if (killed.code() == Code::kPermissionDenied && !request.user && !request.HasQuery("user.name")) {
     return PermissionDeniedError(killed.message() + ": add ?user.name=NAME, or set " +
                                  std::string(keys::kHttpStaticUser.name));
   }
@@ -89,9 +92,11 @@ void AddRestChanges(HttpServer* server, ResourceManager* core, GroupMapping* gro
   const auto add = [&](const char* method, const char* path, decltype(&KillByRest) change) {
     const auto handle = [=](HttpRequest& request) -> StatusOr<HttpResponse> {
       RETURN_IF_ERROR(CheckMayChange(options, request));
-      User user{.name = ShortUserName(request.Query("user.name"))};
-      if (user.name.empty()) user.name = options.static_user;
-      user.groups = groups->ResolveNow(user.name);
+      User user = RequestUser(request, options.static_user);
+      if (!request.user.has_value()) {
+        user.name = ShortUserName(user.name);
+        user.groups = groups->ResolveNow(user.name);
+      }
       return change(core, user, request);
     };
     server->RouteRelay(method, path, Access::kOwner, RestHandler(handle));

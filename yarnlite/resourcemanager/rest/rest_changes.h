@@ -1,6 +1,6 @@
 // The calls below /ws/v1/cluster that submit and kill applications.
 //
-// Whoever may submit can run any command on the workers, and there is no login. So these calls are
+// Whoever may submit can run any command on the workers, and only secure mode has a login. So these calls are
 // off until a key enables them, and no web page may make them. That includes pages of our own
 // origin, because any application can show one below /proxy/ and choose the Referer that it sends.
 //

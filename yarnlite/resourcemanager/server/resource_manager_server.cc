@@ -13,6 +13,8 @@
 #include "common/config/yarn_keys.h"
 #include "common/grpc/server.h"
 #include "common/http/http_server.h"
+#include "common/httpauth/authenticator.h"
+#include "common/httpauth/browser_login.h"
 #include "common/net/own_host.h"
 #include "common/net/rack_lookup.h"
 #include "common/rpc/server.h"
@@ -307,11 +309,14 @@ StatusOr<std::unique_ptr<ResourceManagerServer>> ResourceManagerServer::Start(
   parts.web =
       std::make_unique<HttpServer>(HttpServerOptions{.bind = options.web_address, .threads = 2});
   AddMetricsRoutes(parts.web.get(), &parts.registry);
+  const ClusterSecret* const secret_of_pages = parts.security ? &parts.security->secret() : nullptr;
   AddClusterPages(parts.web.get(), core, options.links);
   AddRestReports(parts.web.get(), core);
   AddRestChanges(parts.web.get(), core, &parts.groups, options.rest);
   parts.gate.Guard(parts.web.get());
-  AddGateway(parts.web.get(), options.gateway);
+  AddGateway(parts.web.get(), options.gateway, secret_of_pages);
+  AddBrowserLogin(parts.web.get(), parts.security.get());
+  RequireLogin(parts.web.get(), parts.security.get(), options.links);
   RETURN_IF_ERROR(parts.web->Start());
   if (options.log.quorum) {
     parts.role.Start();

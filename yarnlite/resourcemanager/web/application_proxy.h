@@ -20,6 +20,10 @@
 
 namespace tusk::yarnlite {
 
+// A Content-Security-Policy. Without allow-same-origin, a script cannot read any response of this port.
+inline constexpr const char* kPageSandbox =
+    "sandbox allow-scripts allow-forms allow-downloads allow-popups";
+
 void AddApplicationProxy(HttpServer* server, const ResourceManager* core,
                          const ClusterLinks& links);
 

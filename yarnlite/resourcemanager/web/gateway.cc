@@ -7,11 +7,13 @@
 #include "common/base/text.h"
 #include "common/base/web_url.h"
 #include "common/config/configuration.h"
+#include "common/config/security_keys.h"
 #include "common/config/yarn_keys.h"
 #include "common/http/html.h"
 #include "common/http/http_exchange.h"
 #include "common/io/env.h"
 #include "yarnlite/api/ids.h"
+#include "yarnlite/resourcemanager/web/application_proxy.h"
 #include "yarnlite/resourcemanager/web/gateway_links.h"
 #include "yarnlite/resourcemanager/web/open_requests.h"
 
@@ -21,8 +23,6 @@ namespace {
 // Marks a relayed request, so that the other ResourceManager's gateway leaves it alone. A page
 // cannot make a browser send Via.
 constexpr const char* kGatewayVia = "1.1 tusk-gateway";
-// Without allow-same-origin, a script cannot read any response of this port.
-constexpr const char* kSandbox = "sandbox allow-scripts allow-forms allow-downloads allow-popups";
 constexpr std::string_view kJobHostSuffix = ".localhost";
 constexpr const char* kRelayedHeaders[] = {"Content-Disposition", "Content-Security-Policy",
                                            "Location", "Refresh", "Retry-After"};
@@ -103,11 +103,14 @@ Status AttachBody(const std::shared_ptr<HttpExchange>& exchange, const HttpHeade
   return Status::Ok();
 }
 
-StatusOr<HttpResponse> AskDaemon(const HostPort& daemon, const std::string& target,
-                                 const std::string& visitor) {
+StatusOr<HttpResponse> AskDaemon(const GatewayDestination& daemon, const std::string& target,
+                                 const HttpRequest& visit, const ClusterSecret* secret) {
+  HttpClientOptions options{.certificate_host = daemon.certificate_host};
+  if (secret == nullptr) options.source_address = visit.peer.host();
   ASSIGN_OR_RETURN(const std::shared_ptr<HttpExchange> exchange,
-                   HttpExchange::Connect(daemon, {.source_address = visitor}));
+                   HttpExchange::Connect(daemon.address, options));
   HttpHeaders headers;
+  if (secret != nullptr) AddRelayTicket(*secret, visit, daemon.address, target, &headers);
   headers.Add("Via", kGatewayVia);
   // Daemons then take the visitor for a browser, and refuse the GETs that change something.
   headers.Add("User-Agent", "Mozilla/5.0 (compatible; Tusk gateway)");
@@ -124,12 +127,13 @@ StatusOr<HttpResponse> AskDaemon(const HostPort& daemon, const std::string& targ
 
 class Gateway {
  public:
-  explicit Gateway(GatewayOptions options) : options_(std::move(options)) {}
+  Gateway(GatewayOptions options, const ClusterSecret* secret)
+      : options_(std::move(options)), secret_(secret) {}
 
   // Stands before every route, Relay included.
   HttpResponse Serve(HttpRequest& request, const HttpHandler& handler) const {
-    if (IsRelayed(request) || !IsFromLoopback(request)) return handler(request);
-    const std::string own_application = ApplicationOfHost(request);
+    if (IsRelayed(request) || !Admits(request)) return handler(request);
+    const std::string own_application = secure() ? "" : ApplicationOfHost(request);
     if (!own_application.empty() && own_application != ApplicationOfPath(request)) {
       return HttpResponse::Redirect(SameTargetAt("localhost", request), 302);
     }
@@ -137,15 +141,16 @@ class Gateway {
     HttpResponse response = handler(request);
     RewriteLinks(request, &response);
     if (own_application.empty()) {
-      response.headers.Add("Content-Security-Policy", kSandbox);
-      if (IsHtml(response) && IsFromBrowser(request)) OfferOwnOrigin(request, &response.body);
+      response.headers.Add("Content-Security-Policy", kPageSandbox);
+      if (!secure() && IsHtml(response) && IsFromBrowser(request))
+        OfferOwnOrigin(request, &response.body);
     }
     return response;
   }
 
   HttpResponse Relay(HttpRequest& request) {
     if (IsRelayed(request)) return HttpResponse::Text(403, "Name only one /daemon/ in a path\n");
-    if (!IsFromLoopback(request)) {
+    if (!Admits(request)) {
       return HttpResponse::Text(403,
                                 "Other daemons are served only to this machine: forward the port, "
                                 "for example with ssh -L\n");
@@ -157,29 +162,44 @@ class Gateway {
   }
 
  private:
+  bool secure() const { return secret_ != nullptr; }
+  bool Admits(const HttpRequest& request) const { return secure() || IsFromLoopback(request); }
+
   StatusOr<std::vector<DaemonAddress>> ReadTable() const {
+    if (options_.table_file.empty()) return std::vector<DaemonAddress>();
     ASSIGN_OR_RETURN(const std::string text, Env::Posix()->ReadFile(options_.table_file));
     return ParseDaemonTable(text);
   }
 
-  HttpResponse Forward(const HttpRequest& request) {
+  StatusOr<GatewayDestination> FindInTable(const std::string& name) const {
     const auto daemons = ReadTable();
     if (!daemons.ok()) {
-      return HttpResponse::Text(500, "The list of daemons is unusable (" +
-                                         daemons.status().message() +
-                                         "): run `tusk cluster start` again\n");
+      return InternalError("The list of daemons is unusable (" + daemons.status().message() +
+                           "): run `tusk cluster start` again");
     }
+    const auto daemon = std::ranges::find(*daemons, name, &DaemonAddress::name);
+    if (daemon != daemons->end()) return GatewayDestination{.address = daemon->web};
+    return NotFoundError("This cluster has no daemon '" + name +
+                         "': `tusk cluster status` lists them");
+  }
+
+  HttpResponse Forward(const HttpRequest& request) {
     const auto [base, target] = SplitTarget(request.target);
     const std::string name = base.empty() ? "" : base.substr(kGatewayPrefix.size());
-    const auto daemon = std::ranges::find(*daemons, name, &DaemonAddress::name);
-    if (daemon == daemons->end()) {
-      return HttpResponse::Text(
-          404, "This cluster has no daemon '" + name + "': `tusk cluster status` lists them\n");
+    if (const auto daemon = secure() ? VerifyDestination(*secret_, name) : std::nullopt) {
+      return ForwardTo(*daemon, daemon->address.ToString(), target, request);
     }
+    const StatusOr<GatewayDestination> daemon = FindInTable(name);
+    return daemon.ok() ? ForwardTo(*daemon, name, target, request)
+                       : HttpResponse::Error(daemon.status());
+  }
+
+  HttpResponse ForwardTo(const GatewayDestination& daemon, const std::string& name,
+                         const std::string& target, const HttpRequest& request) {
     if (!open_requests_.Enter(name)) {
       return HttpResponse::Text(503, name + " has not answered earlier requests yet: try again\n");
     }
-    StatusOr<HttpResponse> response = AskDaemon(daemon->web, target, request.peer.host());
+    StatusOr<HttpResponse> response = AskDaemon(daemon, target, request, secret_);
     open_requests_.Leave(name);
     if (response.ok()) return *std::move(response);
     return HttpResponse::Text(502, name + " does not answer (" + response.status().message() +
@@ -209,6 +229,7 @@ class Gateway {
   }
 
   const GatewayOptions options_;
+  const ClusterSecret* const secret_;
   OpenRequests open_requests_;
 };
 
@@ -218,14 +239,15 @@ StatusOr<GatewayOptions> GatewayOptions::FromConfiguration(const Configuration& 
                                                            const std::string& web_address) {
   GatewayOptions options;
   ASSIGN_OR_RETURN(options.table_file, conf.Get(keys::kGatewayFile));
-  if (options.table_file.empty()) return options;
+  ASSIGN_OR_RETURN(const bool secure, conf.Get(keys::kSecureMode));
+  if (options.table_file.empty() && !secure) return options;
   ASSIGN_OR_RETURN(options.guard, BrowserGuard::FromConfiguration(conf, {web_address}));
   return options;
 }
 
-void AddGateway(HttpServer* server, const GatewayOptions& options) {
-  if (options.table_file.empty()) return;
-  const auto gateway = std::make_shared<Gateway>(options);
+void AddGateway(HttpServer* server, const GatewayOptions& options, const ClusterSecret* secret) {
+  if (options.table_file.empty() && secret == nullptr) return;
+  const auto gateway = std::make_shared<Gateway>(options, secret);
   server->RouteRelay("GET", std::string(kGatewayPrefix) + "{name}/{rest*}", Access::kUser,
                      [gateway](HttpRequest& request) { return gateway->Relay(request); });
   server->WrapHandlers([gateway](HttpRequest& request, const HttpHandler& handler) {

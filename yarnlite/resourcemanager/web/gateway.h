@@ -8,6 +8,9 @@
 // - Pages that jobs serve now share an origin with the files, so every response is sandboxed. Under
 //   the host APPLICATION.localhost there is no sandbox, and nothing but that application's page.
 //
+// In secure mode it serves every user who is logged in, from anywhere, and vouches for them by a ticket.
+// NAME may then be an address that a daemon has signed, and no application has a host of its own.
+//
 // Threads: relayed requests run on the server's relay threads.
 // On disk: the table is read for each page, since workers join a running cluster.
 // Fails:   403 for a refused visitor, 404 for an unknown name, 502 for a daemon that does not
@@ -18,11 +21,12 @@
 
 #include "common/http/browser_guard.h"
 #include "common/http/http_server.h"
+#include "common/security/cluster_secret.h"
 
 namespace tusk::yarnlite {
 
 struct GatewayOptions {
-  std::string table_file;  // In the format of ParseDaemonTable. Empty: there is no gateway.
+  std::string table_file;  // In the format of ParseDaemonTable. Empty: there is none.
   BrowserGuard guard;
 
   static StatusOr<GatewayOptions> FromConfiguration(const Configuration& conf,
@@ -30,6 +34,8 @@ struct GatewayOptions {
 };
 
 // Call this after all other routes and wrappers: it wraps them, and a standby relays too.
-void AddGateway(HttpServer* server, const GatewayOptions& options);
+// `secret` is null without secure mode, where a gateway needs a table.
+void AddGateway(HttpServer* server, const GatewayOptions& options,
+                const ClusterSecret* secret = nullptr);
 
 }  // namespace tusk::yarnlite

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/base/text.h"
+#include "common/base/web_url.h"
 
 namespace tusk::yarnlite {
 
@@ -19,12 +20,12 @@ StatusOr<std::vector<DaemonAddress>> ParseDaemonTable(std::string_view text) {
 }
 
 std::string GatewayLinks::RewriteUrl(std::string_view url) const {
-  constexpr std::string_view kScheme = "http://";
+  const std::string scheme = WebUrl("");
   if (url.starts_with('/') && !url.starts_with("//")) return base + std::string(url);
-  if (!url.starts_with(kScheme)) return std::string(url);
+  if (!url.starts_with(scheme)) return std::string(url);
 
-  const size_t end = std::min(url.find_first_of("/?#", kScheme.size()), url.size());
-  StatusOr<HostPort> server = ParseHostPort(url.substr(kScheme.size(), end - kScheme.size()));
+  const size_t end = std::min(url.find_first_of("/?#", scheme.size()), url.size());
+  StatusOr<HostPort> server = ParseHostPort(url.substr(scheme.size(), end - scheme.size()));
   if (!server.ok()) return std::string(url);
   if (server->host == "localhost" || server->host == visited_host) server->host = "127.0.0.1";
   std::string path(url.substr(end));

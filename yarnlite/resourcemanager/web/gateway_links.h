@@ -7,11 +7,10 @@
 #include <vector>
 
 #include "common/base/status.h"
+#include "common/httpauth/request_tickets.h"
 #include "common/net/host_port.h"
 
 namespace tusk::yarnlite {
-
-inline constexpr std::string_view kGatewayPrefix = "/daemon/";
 
 struct DaemonAddress {
   std::string name;  // As `tusk cluster status` shows it.

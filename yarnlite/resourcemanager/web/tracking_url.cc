@@ -70,7 +70,7 @@ TrackingUrl TrackingUrl::Below(std::string_view rest) const {
 std::string TrackingUrl::BehindProxy(std::string_view location,
                                      const std::string& proxy_base) const {
   std::string_view rest = location;
-  TakePrefix(&rest, "http://" + server.ToString());
+  TakePrefix(&rest, (https ? "https://" : "http://") + server.ToString());
   if (!rest.starts_with('/')) return std::string(location);
   // A master that knows of the proxy has put its base there already.
   if (!TakeFolder(&rest, proxy_base)) TakeFolder(&rest, WithoutEndSlashes(path));

@@ -1,0 +1,207 @@
+#include "common/httpauth/authenticator.h"
+
+#include "common/base/text.h"
+#include "common/http/browser_guard.h"
+#include "common/http/daemon_page.h"
+#include "common/http/request_user.h"
+#include "common/httpauth/request_tickets.h"
+#include "common/httpauth/revocable_body.h"
+#include "common/rpc/server_security.h"
+#include "common/webhdfs/remote_exception.h"
+#include "common/webhdfs/request.h"
+
+namespace tusk {
+namespace {
+
+constexpr char kTokenParameter[] = "delegation";
+constexpr const char* kHadoopTokenHeaders[] = {"X-Hadoop-Delegation-Token",
+                                               "Hadoop-YARN-RM-Delegation-Token"};
+constexpr Duration kGatewayProbeTimeout = std::chrono::milliseconds(300);
+// A page on another port of this host can make the browser send the cookie. It must not embed the answer.
+constexpr std::pair<const char*, const char*> kProtectiveHeaders[] = {
+    {"Cache-Control", "no-store"},
+    {"Cross-Origin-Resource-Policy", "same-origin"},
+    {"Referrer-Policy", "no-referrer"},
+    {"X-Content-Type-Options", "nosniff"},
+    {"X-Frame-Options", "DENY"}};
+
+bool IsWebHdfs(const HttpRequest& request) {
+  return request.path.starts_with(webhdfs::kPathPrefix);
+}
+
+bool OnlyReads(const HttpRequest& request) {
+  return request.method == "GET" || request.method == "HEAD";
+}
+
+bool AnnouncesBody(const HttpRequest& request) {
+  const std::string_view length = request.headers.Get("Content-Length");
+  return request.headers.Has("Transfer-Encoding") || (!length.empty() && length != "0");
+}
+
+void RemoveTokenParameter(HttpRequest* request) {
+  const size_t mark = request->target.find('?');
+  std::vector<std::string> fields = SplitNonEmpty(request->target.substr(mark + 1), '&');
+  std::erase_if(fields, [](const std::string& field) {
+    return EqualsIgnoringCase(PercentDecode(field.substr(0, field.find('='))), kTokenParameter);
+  });
+  const std::string query = JoinWith(fields, "&");
+  request->target = request->target.substr(0, mark) + (query.empty() ? "" : "?" + query);
+  request->query = ParseQuery(query);
+}
+
+Status MissingLoginError() {
+  return UnauthenticatedError(
+      "this cluster is secure, and you are not logged in: open the link that `tusk pages` prints, "
+      "or send a token as `Authorization: Bearer TOKEN` or delegation=TOKEN",
+      Reason::kAccessControl);
+}
+
+bool IsMissingLogin(const Status& error) {
+  return error.code() == Code::kUnauthenticated && error.reason() == Reason::kAccessControl;
+}
+
+Status AuthenticateByToken(ServerSecurity& security, const std::string& text,
+                           HttpRequest& request) {
+  // An empty token gets the error of a damaged one, which does not quote the text.
+  request.token = DecodeTokenFromUrl(text).value_or(Token());
+  const StatusOr<User> user = security.Authenticate(request.token);
+  if (user.status().code() == Code::kUnauthenticated) {
+    return UnauthenticatedError(user.status().message(), Reason::kInvalidToken);
+  }
+  ASSIGN_OR_RETURN(request.user, user);
+  return Status::Ok();
+}
+
+// Any site can make a browser send a request with its cookie, so a ticket changes nothing.
+Status AuthenticateByTicket(ServerSecurity& security, const std::string& identifier,
+                            HttpRequest& request) {
+  if (!OnlyReads(request) || request.HasQuery("doas")) {
+    return PermissionDeniedError(
+        "a browser's login only reads, and only as its own user: send a token",
+        Reason::kAccessControl);
+  }
+  ASSIGN_OR_RETURN(const TokenClaims claims, ParseTokenClaims(identifier));
+  const StatusOr<User> user = security.UserOf(claims);
+  if (user.status().reason() == Reason::kInvalidToken) {
+    return UnauthenticatedError(
+        "the token of this login was revoked or has expired: run `tusk pages` again",
+        Reason::kInvalidToken);
+  }
+  ASSIGN_OR_RETURN(request.user, user);
+  request.token = {.identifier = identifier};
+  return Status::Ok();
+}
+
+Status Authenticate(ServerSecurity& security, HttpRequest& request) {
+  if (request.HasQuery(kTokenParameter) && IsFromBrowser(request) && !IsWebHdfs(request)) {
+    return PermissionDeniedError(
+        "a page could read the token in its address: open the link that `tusk pages` prints",
+        Reason::kAccessControl);
+  }
+  if (const auto token = ExtractToken(&request))
+    return AuthenticateByToken(security, *token, request);
+  if (const auto identifier = FindLoginTicket(security.secret(), request)) {
+    return AuthenticateByTicket(security, *identifier, request);
+  }
+  return MissingLoginError();
+}
+
+Status AdmitRequest(ServerSecurity& security, Access access, HttpRequest& request) {
+  if (access == Access::kPublic || access == Access::kSigned) {
+    // A slow body would hold one of the server's few threads.
+    return AnnouncesBody(request) ? InvalidArgumentError("this request takes no body")
+                                  : Status::Ok();
+  }
+  RETURN_IF_ERROR(Authenticate(security, request));
+  return security.CheckAccess(access, *request.user, request.path);
+}
+
+HttpResponse RefusalOf(const HttpRequest& request, const Status& error) {
+  HttpResponse response = HttpResponse::Error(error);
+  if (IsWebHdfs(request) || request.path.starts_with("/ws/v1/cluster")) {
+    response = webhdfs::ErrorAnswer(error);
+    if (!IsWebHdfs(request) || IsMissingLogin(error)) response.status = HttpStatusOf(error.code());
+  } else if (IsFromBrowser(request)) {
+    response = ErrorPage({}, error);
+  }
+  if (response.status == 401) response.headers.Add("WWW-Authenticate", "Bearer realm=\"Tusk\"");
+  return response;
+}
+
+// A browser has its cookie only for the host of the first ResourceManager that is up. Returns the
+// address of the requested page at that gateway, if the browser may have more luck there.
+std::optional<std::string> UrlAtGateway(const ClusterSecret& secret,
+                                        const std::vector<HostPort>& gateways,
+                                        const HttpRequest& request) {
+  const bool used_gateway = request.path.starts_with(kGatewayPrefix) || request.headers.Has("Via");
+  if (used_gateway || !IsFromBrowser(request) || !OnlyReads(request)) return std::nullopt;
+  const std::string visited =
+      ParseHostPort(request.headers.Get("Host"), 0).value_or(HostPort()).host;
+  for (const HostPort& gateway : gateways) {
+    if (gateway.host == visited) break;
+    const StatusOr<Socket> probe = Socket::Connect(gateway, {.timeout = kGatewayProbeTimeout});
+    if (!probe.ok()) continue;
+    const SocketAddress reached = probe->PeerAddress().value_or(SocketAddress());
+    if (reached.ToString() == request.local.ToString()) break;
+    // On the gateway's machine, our loopback address may be a job's.
+    if (IsLoopback(request.local) && !IsLoopback(reached)) break;
+    const std::string name =
+        SignDestination(secret, {{request.local.host(), request.local.port()}, visited});
+    return WebUrl(gateway.ToString()) + std::string(kGatewayPrefix) + name + request.target;
+  }
+  return std::nullopt;
+}
+
+void ProtectResponse(const ServerSecurity* security, const HttpRequest& request,
+                     HttpResponse* response) {
+  for (const auto& [name, value] : kProtectiveHeaders) {
+    response->headers.Remove(name);
+    response->headers.Add(name, value);
+  }
+  // A self-signed token cannot be revoked, and its short life is not meant to limit a transfer.
+  if (!request.user.has_value() || request.user->method != AuthMethod::kToken) return;
+  const TokenClaims claims = ParseTokenClaims(request.token.identifier).value();
+  MakeRevocable([security, claims] { return security->CheckValidity(claims); }, response);
+}
+
+}  // namespace
+
+std::optional<std::string> ExtractToken(HttpRequest* request) {
+  if (request->HasQuery(kTokenParameter)) {
+    std::string text(request->Query(kTokenParameter));
+    RemoveTokenParameter(request);
+    return text;
+  }
+  const std::string_view authorization = request->headers.Get("Authorization");
+  if (EqualsIgnoringCase(authorization.substr(0, kBearerScheme.size()), kBearerScheme)) {
+    return std::string(Trim(authorization.substr(kBearerScheme.size())));
+  }
+  for (const char* const name : kHadoopTokenHeaders) {
+    if (request->headers.Has(name)) return std::string(request->headers.Get(name));
+  }
+  // To renew or cancel a token, Java sends only that token.
+  if (IsWebHdfs(*request) && request->HasQuery("token"))
+    return std::string(request->Query("token"));
+  return std::nullopt;
+}
+
+void RequireLogin(HttpServer* server, ServerSecurity* security, const ClusterLinks& links) {
+  if (security == nullptr) return;
+  server->SetAuthenticator([security, gateways = links.ResourceManagerServers()](
+                               Access access, HttpRequest& request) -> std::optional<HttpResponse> {
+    const Status admitted = AdmitRequest(*security, access, request);
+    if (admitted.ok()) return std::nullopt;
+    if (IsMissingLogin(admitted)) {
+      const std::optional<std::string> url = UrlAtGateway(security->secret(), gateways, request);
+      if (url.has_value()) return HttpResponse::Redirect(*url, 302);
+    }
+    return RefusalOf(request, admitted);
+  });
+  server->WrapHandlers([security](HttpRequest& request, const HttpHandler& handler) {
+    HttpResponse response = handler(request);
+    ProtectResponse(security, request, &response);
+    return response;
+  });
+}
+
+}  // namespace tusk

@@ -1,0 +1,46 @@
+// The links that log a browser in. `tusk pages` asks a master for one, and its first visitor gets a cookie.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "common/base/clock.h"
+#include "common/concurrent/mutex.h"
+#include "common/http/http_server.h"
+
+namespace tusk {
+
+class ServerSecurity;
+
+// Owns:    the code of each user's newest link, in memory only.
+// Threads: thread-safe.
+class LoginCodes {
+ public:
+  static constexpr Duration kLife = std::chrono::minutes(5);
+
+  explicit LoginCodes(const Clock* clock) : clock_(clock) {}
+
+  std::string Issue(const std::string& user, const std::string& token_identifier) EXCLUDES(mu_);
+  // Returns the token identifier, only once.
+  std::optional<std::string> Redeem(std::string_view code) EXCLUDES(mu_);
+
+ private:
+  struct Entry {
+    std::string code;
+    std::string token_identifier;
+    TimePoint expires;
+  };
+
+  void RemoveExpiredLocked() REQUIRES(mu_);
+
+  const Clock* const clock_;
+
+  Mutex mu_;
+  std::map<std::string, Entry> by_user_ GUARDED_BY(mu_);
+};
+
+// Serves kBrowserLoginPath, unless `security` is null.
+void AddBrowserLogin(HttpServer* server, const ServerSecurity* security);
+
+}  // namespace tusk

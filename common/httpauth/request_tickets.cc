@@ -1,0 +1,133 @@
+#include "common/httpauth/request_tickets.h"
+
+#include "common/base/hex.h"
+#include "common/base/text.h"
+#include "common/base/web_url.h"
+#include "common/httpauth/ticket.h"
+#include "common/net/socket_owner.h"
+
+namespace tusk {
+namespace {
+
+constexpr Duration kCookieLife = std::chrono::hours(12);
+// The daemons' clocks may differ by this much.
+constexpr Duration kRequestTicketLife = CallVerifier::kWindow;
+constexpr char kRelayTicketHeader[] = "X-Tusk-Ticket";
+constexpr std::string_view kTargetTicketPrefix = "&ticket=";
+constexpr char kProxyUserTicket[] = "doasticket";
+constexpr char kDestinationScope[] = "destination";
+
+int64_t ExpiryAfter(Duration life) {
+  return Clock::Real()->WallMillis() + ToMillis(life);
+}
+
+// Clusters that share a host need cookies of different names.
+std::string CookiePrefix(const ClusterSecret& secret) {
+  constexpr size_t kNameBytes = 4;
+  return "tusk-" + ToHex(secret.DeriveKey("name of the cookie").substr(0, kNameBytes)) + "=";
+}
+
+std::string CookieScope(const HttpRequest& request) {
+  const std::optional<uid_t> owner = PeerSocketOwner(request.peer, request.local);
+  return "cookie " + request.peer.host() + " " + (owner ? std::to_string(*owner) : "remote");
+}
+
+std::string TargetScope(const std::string& target) {
+  return "target " + target;
+}
+
+std::string RelayScope(const std::string& daemon, const std::string& target) {
+  return "relay " + daemon + " " + target;
+}
+
+std::string ProxyUserScope(const HttpRequest& visit) {
+  return "doas " + std::string(visit.Query("doas"));
+}
+
+std::string SignForVisitor(const ClusterSecret& secret, const HttpRequest& visit,
+                           const std::string& scope) {
+  return SignTicket(secret, visit.token.identifier, scope, ExpiryAfter(kRequestTicketLife));
+}
+
+std::optional<std::string> FindTargetTicket(const ClusterSecret& secret,
+                                            const std::string& target) {
+  const size_t at = target.rfind(kTargetTicketPrefix);
+  if (at == std::string::npos) return std::nullopt;
+  const std::string ticket = target.substr(at + kTargetTicketPrefix.size());
+  return VerifyTicket(secret, ticket, TargetScope(target.substr(0, at)));
+}
+
+std::optional<std::string> FindCookieTicket(const ClusterSecret& secret,
+                                            const HttpRequest& request) {
+  // A GET has an Origin only if a script of another origin wants to read the answer.
+  if (request.headers.Has("Origin")) return std::nullopt;
+  const std::string prefix = CookiePrefix(secret);
+  const std::string scope = CookieScope(request);
+  // Another port of this host may have set further cookies of the same name.
+  for (const std::string_view field : Split(request.headers.Get("Cookie"), ';')) {
+    const std::string_view cookie = Trim(field);
+    if (!cookie.starts_with(prefix)) continue;
+    if (auto identifier = VerifyTicket(secret, cookie.substr(prefix.size()), scope))
+      return identifier;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::string LoginCookie(const ClusterSecret& secret, const HttpRequest& request,
+                        const std::string& token_identifier) {
+  const std::string ticket =
+      SignTicket(secret, token_identifier, CookieScope(request), ExpiryAfter(kCookieLife));
+  // With SameSite=Strict, the links of a sandboxed page would lose the cookie.
+  return CookiePrefix(secret) + ticket + "; Path=/; HttpOnly; SameSite=Lax" +
+         (EncryptsTraffic() ? "; Secure" : "");
+}
+
+std::string SignedTarget(const ClusterSecret& secret, const HttpRequest& visit,
+                         const std::string& target) {
+  return target + std::string(kTargetTicketPrefix) +
+         SignForVisitor(secret, visit, TargetScope(target));
+}
+
+void AddRelayTicket(const ClusterSecret& secret, const HttpRequest& visit, const HostPort& daemon,
+                    const std::string& target, HttpHeaders* headers) {
+  headers->Add(kRelayTicketHeader,
+               SignForVisitor(secret, visit, RelayScope(daemon.ToString(), target)));
+}
+
+std::optional<std::string> FindLoginTicket(const ClusterSecret& secret,
+                                           const HttpRequest& request) {
+  if (request.headers.Has(kRelayTicketHeader)) {
+    const std::string scope = RelayScope(request.local.ToString(), request.target);
+    return VerifyTicket(secret, request.headers.Get(kRelayTicketHeader), scope);
+  }
+  if (auto identifier = FindTargetTicket(secret, request.target)) return identifier;
+  return FindCookieTicket(secret, request);
+}
+
+std::string ProxyUserParameter(const ClusterSecret& secret, const HttpRequest& visit) {
+  return std::string(kProxyUserTicket) + "=" + SignForVisitor(secret, visit, ProxyUserScope(visit));
+}
+
+bool HasProxyUserTicket(const ClusterSecret& secret, const HttpRequest& visit) {
+  return VerifyTicket(secret, visit.Query(kProxyUserTicket), ProxyUserScope(visit)) ==
+         visit.token.identifier;
+}
+
+std::string SignDestination(const ClusterSecret& secret, const GatewayDestination& destination) {
+  const std::string content = destination.address.ToString() + " " + destination.certificate_host;
+  return SignTicket(secret, content, kDestinationScope, /*expires_ms=*/INT64_MAX);
+}
+
+std::optional<GatewayDestination> VerifyDestination(const ClusterSecret& secret,
+                                                    std::string_view name) {
+  const std::optional<std::string> content = VerifyTicket(secret, name, kDestinationScope);
+  if (!content.has_value()) return std::nullopt;
+  const size_t blank = content->find(' ');
+  const StatusOr<HostPort> address = ParseHostPort(content->substr(0, blank));
+  if (!address.ok()) return std::nullopt;
+  return GatewayDestination{*address, content->substr(blank + 1)};
+}
+
+}  // namespace tusk
