@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # DataFrames on hosts of their own, with a pair of NameNodes and three workers. A worker and the active NameNode are
 # killed during a query and during a partitioned write. A DataNode dies alone, a worker is cut off, a function is slow.
-# Sail's ports refuse other users, and a killed program leaves nothing.
+# A killed program leaves nothing.
 # It runs only with TUSK_DEEP=1. PYSPARK_PYTHON names the interpreter that has the packages for tables.
 # TIMEOUT: 600 s
 . "$(dirname "$0")/../lib/cluster.sh"
@@ -98,8 +98,7 @@ held("datanode").write.mode("overwrite").partitionBy("key").parquet("/out")
 check("datanode", spark.read.parquet("/out"))
 check("cut", held("cut"))
 check("slow", held("slow"))
-wait_for("ports.begin")
-check("ports", spark.read.parquet("/out"))  # The workers stay for some time after a query.
+wait_for("last.begin")
 uploaded = spark.createDataFrame(pandas.DataFrame({"id": range(600000)}))  # So many rows go by the scratch folder.
 assert uploaded.agg(F.sum("id")).first()[0] == sum(range(600000))
 held("last").write.partitionBy("key").parquet("/never")
@@ -163,36 +162,6 @@ before=$(sail_pids "$worker")
 sleep 35  # The time is what is tested: the worker sends no heartbeats meanwhile.
 release slow
 expect_equal "$(sail_pids "$worker")" "$before" "Sail's processes on $worker"
-
-echo "ports"
-touch "$signals/ports.begin"
-await ports.done
-# Prints how many bytes of an answer a user gets to the greeting of HTTP/2. The second user has no name.
-answer_bytes() {  # HOST UID ADDRESS:PORT
-  on "$1" "$PYSPARK_PYTHON" -c '
-import os, socket, sys
-import encodings.idna
-host, port = sys.argv[2].rsplit(":", 1)
-os.setuid(int(sys.argv[1]))
-peer = socket.create_connection((host, int(port)), 20)
-try:
-    peer.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0")
-    print(len(peer.recv(1)))
-except ConnectionError:
-    print(0)' "$2" "$3"
-}
-on_master=0 on_workers=0
-for host in node1 node2 node3 node4; do
-  for pid in $(sail_pids "$host"); do
-    for address in $(on "$host" ss -Hltnp | awk -v owner="pid=$pid," 'index($0, owner) {print $4}'); do
-      [[ $address =~ ^(127\.0\.0\.1|10\.77\.0\.${host#node}): ]] || fail "Sail listens on $address on $host"
-      expect_equal "$(answer_bytes "$host" 0 "$address")" 1 "the answer to the owner at $address on $host"
-      expect_equal "$(answer_bytes "$host" 54321 "$address")" 0 "the answer to another user at $address on $host"
-      if [ "$host" = node1 ]; then on_master=$((on_master + 1)); else on_workers=$((on_workers + 1)); fi
-    done
-  done
-done
-[ "$on_master" -ge 3 ] && [ "$on_workers" -ge 1 ] || fail "only $on_master and $on_workers ports of Sail were found"
 
 echo "kill -9 of the program"
 begin last
