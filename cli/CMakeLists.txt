@@ -1,4 +1,4 @@
-tusk_library(cli_command SRCS command.cc option_parser.cc python.cc s3_commands.cc DEPS common_config common_base)
+tusk_library(cli_command SRCS command.cc option_parser.cc python.cc s3_commands.cc DEPS common_login common_config common_base)
 tusk_library(cli_web SRCS web_addresses.cc web_login.cc DEPS client common_config common_net common_base)
 tusk_library(cli_admin SRCS admin_connection.cc DEPS client common_rpc_hdfs_admin common_config common_net common_base)
 tusk_folders(commands)

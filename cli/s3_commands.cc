@@ -10,6 +10,7 @@
 #include "client/s3_uri.h"
 #include "common/base/json.h"
 #include "common/config/core_keys.h"
+#include "common/rpc/login.h"
 
 namespace tusk::cli {
 namespace {
@@ -45,6 +46,8 @@ int ExecS3Command(const Invocation& invocation, const std::string& command) {
   // Other users can read a process's arguments, but not its environment.
   ::setenv("TUSK_COMMAND_SETTINGS", settings.Text().c_str(), 1);
   if (!invocation.conf_dir.empty()) ::setenv("TUSK_CONF_DIR", invocation.conf_dir.c_str(), 1);
+  if (const auto identity = LogIn(invocation.conf); identity.ok() && identity->login)
+    ::setenv("HADOOP_USER_NAME", identity->user.c_str(), 1);
   std::vector<std::string> words = invocation.args;
   words.insert(words.begin(), command);
   return Fail(invocation.program, ExecPython(Variable("PYSPARK_PYTHON"), std::move(words)));

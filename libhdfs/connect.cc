@@ -11,7 +11,10 @@
 #include "common/concurrent/long_wait.h"
 #include "common/config/core_keys.h"
 #include "common/config/hdfs_keys.h"
+#include "common/io/env.h"
 #include "common/net/host_port.h"
+#include "common/rpc/login.h"
+#include "common/rpc/token_file.h"
 #include "libhdfs/errors.h"
 #include "libhdfs/handles.h"
 #include "libhdfs/hdfs.h"
@@ -74,6 +77,15 @@ StatusOr<std::optional<std::string>> ConfiguredValue(const char* key) {
   return value;
 }
 
+Status SaveLogin(const Connection& connection, const std::string& path) {
+  const Configuration& configuration = connection.configuration();
+  ASSIGN_OR_RETURN(const RpcIdentity identity, LogIn(configuration, connection.user()));
+  if (!identity.login) return UnimplementedError("a cluster without secure mode has no tokens");
+  ASSIGN_OR_RETURN(const auto token, identity.login());
+  ASSIGN_OR_RETURN(const Credentials entries, TokenFileEntries(configuration, *token));
+  return Env::Posix()->WriteFileAtomically(path, SerializeCredentials(entries), 0600);
+}
+
 }  // namespace
 }  // namespace tusk::libhdfs
 
@@ -81,6 +93,12 @@ using namespace tusk::libhdfs;
 
 void hdfsTuskWaitForNameNode(int wait) {
   tusk::SetWaitsForRestarts(wait != 0);
+}
+
+int hdfsTuskSaveLogin(hdfsFS fs, const char* path) {
+  if (fs == nullptr) return Fail(EBADF, "the file system's handle is NULL");
+  if (path == nullptr) return Fail(EINVAL, "the path is NULL");
+  return ZeroOrFail(SaveLogin(*fs, path));
 }
 
 hdfsBuilder* hdfsNewBuilder() {

@@ -19,6 +19,7 @@ int ErrorNumberOf(const Status& error) {
     case Reason::kFileNotFound:
       return ENOENT;
     case Reason::kAccessControl:
+    case Reason::kInvalidToken:
     case Reason::kSnapshotAccessControl:
       return EACCES;
     case Reason::kParentNotDirectory:

@@ -49,6 +49,9 @@ class Connection {
   Connection(Configuration configuration, std::shared_ptr<FileSystem> files);
   ~Connection();
 
+  const Configuration& configuration() const { return configuration_; }
+  const std::string& user() const { return options_.user; }
+
   StatusOr<Place> Resolve(const char* path) EXCLUDES(mu_);
   void SetWorkingDirectory(std::string path) EXCLUDES(mu_);
 

@@ -269,6 +269,8 @@ int64_t hdfsTuskModifiedMillis(const hdfsFileInfo* info);
 int hdfsTuskPrintFailures(int print);
 /* With 0, the calls of all threads stop waiting out tusk.client.namenode.max-wait. */
 void hdfsTuskWaitForNameNode(int wait);
+/* Replaces a local file by the user's tokens for the configured secure cluster, for stock clients. */
+int hdfsTuskSaveLogin(hdfsFS fs, const char* path);
 
 #pragma GCC visibility pop
 #ifdef __cplusplus

@@ -117,9 +117,17 @@ StatusOr<RpcIdentity> LogInByToken(const Credentials& file, const Token& token) 
   return RpcIdentity{.user = claims.owner, .login = FixedLogin(std::move(both_layouts))};
 }
 
+// Tables give the stock client in their process a copy of the login. Its token soon expires, so
+// Tusk's own clients in that process keep using the original.
+bool IsTokenFileOnlyACopy() {
+  const char* const location = std::getenv("HADOOP_TOKEN_FILE_LOCATION");
+  const char* const copy = std::getenv("TUSK_STOCK_TOKEN_FILE");
+  return location != nullptr && copy != nullptr && std::string_view(location) == copy;
+}
+
 StatusOr<Credentials> ReadUsersTokenFile(const Configuration& conf) {
   ASSIGN_OR_RETURN(const std::string path, conf.Get(keys::kTokenFile));
-  StatusOr<Credentials> file = ProcessCredentials();
+  StatusOr<Credentials> file = IsTokenFileOnlyACopy() ? Credentials() : ProcessCredentials();
   if (file.ok() && file->tokens.empty() && !path.empty()) file = ReadCredentialsFile(path);
   if (file.ok()) return file;
   return LoginError(file.status().message() + ": copy it again, or run `tusk login`");

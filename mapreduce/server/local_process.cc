@@ -7,6 +7,7 @@
 #include "common/config/disk_keys.h"
 #include "common/config/mapred_keys.h"
 #include "common/io/process_disk.h"
+#include "common/rpc/login.h"
 #include "mapreduce/engine/shuffle/partition_server.h"
 #include "mapreduce/server/engine_options.h"
 #include "yarnlite/api/machine.h"
@@ -49,6 +50,11 @@ Status LocalProcess::StartDriver(const SessionFolder& session, int slots) {
       "local-" + std::to_string(Clock::Real()->WallMillis()) + "-" + std::to_string(::getpid());
   ASSIGN_OR_RETURN(options.name, configuration.Get(keys::kJobName));
   options.user = file_system_->user();
+  // A program that uses only local files needs no login.
+  if (const auto identity = LogIn(configuration); identity.ok() && identity->login) {
+    options.user = identity->user;
+    options.options["mapreduce.job.user.name"] = identity->user;
+  }
   options.default_parallelism = slots;
   options.runner_silence = kForEver;
   options.local_directory = session.path;

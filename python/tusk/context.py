@@ -116,6 +116,8 @@ class SparkContext(Sources):
         self._link = self._driver.link
         self.applicationId, slots, mode, self._user = map(os.fsdecode, self._link.call("hello"))
         self._hadoop = HadoopConfiguration(self._link, self._conf)
+        if not self._on_cluster:  # The login to a secure cluster may differ from the Unix account.
+            self._user = self._hadoop.get("mapreduce.job.user.name", self._user)
         self._conf.set("spark.app.id", self.applicationId).set("tusk.job.mode", mode)
         if not self._conf.contains("spark.driver.host"):
             self._conf.setAll((key, os.uname().nodename) for key in ("spark.driver.host", settings.REPORTED_HOST))

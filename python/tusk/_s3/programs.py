@@ -65,5 +65,5 @@ def with_access(context: SparkContext, paths: list[str], function: Callable) -> 
     from tusk._tables.files import dfs_settings, s3_access
 
     if dfs_settings.VARIABLE not in os.environ:
-        os.environ[dfs_settings.VARIABLE] = dfs_settings.encode(context._hadoop.get)
+        os.environ[dfs_settings.VARIABLE] = dfs_settings.encode(context._hadoop.get, context.sparkUser())
     return client_modules.in_tasks(context, partial(_call, s3_access.Access(paths), function))

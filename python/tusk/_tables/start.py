@@ -14,7 +14,7 @@ def start(owner: Any, is_hive: bool = False) -> Any:
     """Returns the Connect session that serves a SparkSession's tables."""
     client_modules.require()
     context = owner.sparkContext
-    environment = {dfs_settings.VARIABLE: dfs_settings.encode(context._hadoop.get)}
+    environment = {dfs_settings.VARIABLE: dfs_settings.encode(context._hadoop.get, context.sparkUser())}
     os.environ.update(environment)
     if context._on_cluster:
         interruption.CALLS.enable()

@@ -13,7 +13,7 @@ from itertools import takewhile
 from typing import Any
 
 from tusk._tables.files import interruption, libhdfs
-from tusk._tables.files.dfs_settings import LOCAL_ADDRESS_KEY, DfsSettings
+from tusk._tables.files.dfs_settings import LOCAL_ADDRESS_KEY, LOGIN_FILE_KEYS, DfsSettings
 
 SAFE_MODE_SECONDS = 10  # How long a call waits for a NameNode that has just started.
 _MOST_BYTES = 64 << 20  # One call moves no more, since its length has 32 bits.
@@ -45,6 +45,7 @@ class Dfs:
         keys = dict(settings.keys)
         if host := os.environ.get("NM_HOST"):
             keys[LOCAL_ADDRESS_KEY] = _local_address(host)
+            keys.update(dict.fromkeys(LOGIN_FILE_KEYS, ""))
         builder = library.hdfsNewBuilder()
         library.hdfsBuilderSetNameNode(builder, _encoded(system))
         library.hdfsBuilderSetUserName(builder, _encoded(settings.user))

@@ -14,6 +14,14 @@ from tusk._installation import home
 
 VARIABLE = "TUSK_TABLES_DFS"
 LOCAL_ADDRESS_KEY = "dfs.client.local.interfaces"
+SECURE_MODE_KEY = "tusk.security.enabled"
+TOKEN_FILE_KEY = "tusk.security.token.file"
+# These name files of the program's machine. A task has its container's token instead.
+LOGIN_FILE_KEYS = [TOKEN_FILE_KEY, "tusk.cluster.secret.file", "tusk.tls.authority.file"]
+# What else common/rpc/login.cc reads.
+_LOGIN_KEYS = """
+    dfs.namenode.rpc-address tusk.security.encryption tusk.security.key.roll-interval tusk.security.unix-login
+""".split()
 # What client/client_options.cc reads, apart from the NameNodes' addresses. A test compares them.
 CLIENT_KEYS = """
     dfs.blocksize dfs.bytes-per-checksum dfs.checksum.combine.mode dfs.checksum.type dfs.client-write-packet-size
@@ -34,6 +42,9 @@ class DfsSettings(NamedTuple):
     home: str  # The program's installation.
     keys: dict[str, str]  # They override the site files.
 
+    def is_secure(self) -> bool:
+        return self.keys.get(SECURE_MODE_KEY, "").strip().lower() == "true"
+
 
 @functools.cache
 def login_of(uid: int) -> str:
@@ -49,9 +60,12 @@ def _user() -> str:
     return re.split("[/@]", stated)[0] or login_of(os.geteuid())
 
 
-def encode(get: Callable[[str, str], str]) -> str:
-    """Returns the variable's value. `get` looks a key up in the program's Hadoop configuration."""
-    names = list(CLIENT_KEYS)
+def encode(get: Callable[[str, str], str], login: str = "") -> str:
+    """Returns the variable's value. `get` looks a key up in the program's Hadoop configuration.
+
+    In secure mode the user is `login`, whatever the environment says.
+    """
+    names = [*CLIENT_KEYS, SECURE_MODE_KEY, *LOGIN_FILE_KEYS, *_LOGIN_KEYS]
     services = get("dfs.nameservices", "").replace(",", " ").split()
     services += re.findall("^hdfs://([^:/]+)", get("fs.defaultFS", ""))
     for service in services:
@@ -59,7 +73,10 @@ def encode(get: Callable[[str, str], str]) -> str:
         names.append(f"dfs.ha.namenodes.{service}")
         names += [f"dfs.namenode.rpc-address.{service}.{node}" for node in nodes]
     keys = {name: value for name in names if (value := get(name, ""))}
-    return json.dumps(DfsSettings(_user(), home(), keys))
+    settings = DfsSettings(_user(), home(), keys)
+    if login and settings.is_secure():
+        settings = settings._replace(user=login)
+    return json.dumps(settings)
 
 
 def decode(value: str) -> DfsSettings:

@@ -50,6 +50,8 @@ _SIGNATURES: dict[str, tuple] = {
     "hdfsTuskRename": (c_int, c_void_p, c_char_p, c_char_p, c_int),
     "hdfsTuskWaitForNameNode": (None, c_int),
     "hdfsTuskFileLength": (c_int64, c_void_p),
+    "hdfsDisconnect": (c_int, c_void_p),
+    "hdfsTuskSaveLogin": (c_int, c_void_p, c_char_p),
     "hdfsTuskFileVersion": (c_int64, c_void_p),
     "hdfsTuskModifiedMillis": (c_int64, POINTER(FileInfo)),
     "hdfsTuskPrintFailures": (c_int, c_int),

@@ -12,6 +12,7 @@ import sys
 import time
 from typing import TYPE_CHECKING
 
+from tusk._driver.settings import REPORTED_HOST
 from tusk._installation import home
 from tusk.errors import SparkException
 
@@ -46,9 +47,11 @@ def _node_manager_hosts(context: SparkContext) -> list[str]:
 
 def driver_address(context: SparkContext) -> str:
     """Returns the address at which workers reach this machine."""
+    # Unlike the user's choice, these may lead to loopback by accident: Debian maps its own name to 127.0.1.1.
+    own_names = (context._conf.get(REPORTED_HOST), os.environ.get("NM_HOST"))
     for chosen in (context._conf.get("spark.driver.host"), os.environ.get("NM_HOST")):
         if chosen and not ipaddress.ip_address(address := socket.gethostbyname(chosen)).is_unspecified:
-            if chosen != os.environ.get("NM_HOST") or not is_loopback(address):
+            if chosen not in own_names or not is_loopback(address):
                 return address
     for host in _node_manager_hosts(context):
         with contextlib.suppress(OSError):

@@ -24,7 +24,7 @@ from collections.abc import Iterable
 
 from tusk._installation import PACKAGE, SHIM
 from tusk._tables import libc, requirements
-from tusk._tables.sail import socket_hooks
+from tusk._tables.sail import socket_hooks, token_file
 from tusk._tables.sail.function_failures import keep_tracebacks
 from tusk._wire import Channel, encode
 from tusk.files import SparkFiles
@@ -90,6 +90,7 @@ def _serve(answer: int, listener: int) -> None:
         sys.exit(1)
     from pysail import _native
 
+    token_file.keep_current()
     host, port = socket_hooks.add_unix_listener(listener)
     with contextlib.suppress(BrokenPipeError):
         os.write(answer, f"{READY}\n".encode())

@@ -10,6 +10,7 @@ from html import escape
 
 from tusk._tables import task_limits
 from tusk._tables.files import dfs_settings
+from tusk._tables.sail import token_file
 
 CACHE_BYTES_VARIABLE = "TUSK_SAIL_CACHE_BYTES"  # Without it a process holds no cached rows.
 _SPILLING = {
@@ -31,6 +32,8 @@ def process_variables(folder: str, pool_bytes: int, environment: Mapping[str, st
     # Sail opens Parquet files and those of its shuffles by a client of its own, which lacks this default of Tusk's.
     keys = {"dfs.client.block.write.replace-datanode-on-failure.best-effort": "true", **dfs.keys}
     keys.pop(dfs_settings.LOCAL_ADDRESS_KEY, None)
+    if dfs.is_secure():  # That client uses tokens unless this is "simple" in lower case. Tusk's ignores case.
+        keys["hadoop.security.authentication"] = "SIMPLE"
     properties = "".join(
         f"<property><name>{escape(key, False)}</name><value>{escape(str(value), False)}</value></property>\n"
         for key, value in keys.items()
@@ -47,6 +50,7 @@ def process_variables(folder: str, pool_bytes: int, environment: Mapping[str, st
         "SAIL_RUNTIME__TEMPORARY_FILES__MAX_SIZE": str(1 << 50),  # The disk is the limit.
         **_DISCARDING_TRACES,
         **task_limits.variables(folder, pool_bytes),
+        **token_file.variables(dfs, folder),
         **environment,
         "HADOOP_CONF_DIR": folder,
         "HADOOP_USER_NAME": dfs.user,

@@ -136,11 +136,6 @@ class Workers:
         """Waits once in a session. Sail itself would give a whole query to the first worker that comes."""
         deadline = float("inf")
         while not self._awaited and time.monotonic() < deadline and (ready := count_ready()) < self._count:
-            if not ready and self._some_have_ended and not self.failure:
-                raise SparkException(
-                    f"A SQL worker could not join this program at {self.address}: check spark.driver.host and "
-                    "firewalls, and see `yarn logs`"
-                )
             if ready:
                 deadline = min(deadline, time.monotonic() + PATIENCE_SECONDS)
             time.sleep(0.05)
@@ -181,6 +176,11 @@ class Workers:
         with self._turn:
             if session == self._session:
                 self._some_have_ended = True
+                if not (failure or self._awaited):  # Even the query that counts workers would wait for one.
+                    failure = SparkException(
+                        f"A SQL worker could not join this program at {self.address}: check spark.driver.host and "
+                        "firewalls, and see `yarn logs`"
+                    )
                 if failure and not self.failure:
                     self.failure = failure
                     self._failed.set()
