@@ -1,7 +1,7 @@
 tusk_library(
   yarnlite_resourcemanager
-  SRCS applications.cc attempts.cc containers.cc expiry.cc starvation.cc masters.cc node_events.cc nodes.cc queues.cc records.cc
-       recovery.cc resource_manager.cc role.cc state/state_edits.cc state/state_log.cc
+  SRCS applications.cc attempts.cc expiry.cc live_containers.cc starvation.cc masters.cc node_events.cc nodes.cc outbox.cc
+       queues.cc records.cc recovery.cc resource_manager.cc role.cc state/state_edits.cc state/state_log.cc token_issuer.cc
   DEPS journal_log proto_tusk_resource_manager yarnlite_scheduler yarnlite_wire yarnlite_api common_security common_concurrent)
 tusk_test(
   yarnlite_resourcemanager_test

@@ -21,7 +21,7 @@ TEST_F(ResourceManagerTest, AMasterIsLaunchedOnANodeWithItsTokenAmongItsCredenti
   const Token* token = credentials.FindKind(kAmRmTokenKind);
   ASSERT_NE(token, nullptr);
   ASSERT_OK_AND_ASSIGN(const auto verified,
-                       VerifyAmRmIdentifier(rm_->amrm_secrets(), token->identifier));
+                       VerifyAmRmIdentifier(rm_->tokens().amrm_secrets(), token->identifier));
   EXPECT_EQ(verified.attempt, AttemptOf(id));
   EXPECT_EQ(Report(id).state, ApplicationState::kAccepted);
 }

@@ -3,12 +3,10 @@
 
 #include "common/base/log.h"
 #include "yarnlite/resourcemanager/resource_manager.h"
-#include "yarnlite/resourcemanager/state/state_log.h"
 
 namespace tusk::yarnlite {
 namespace {
 
-constexpr Duration kLazyWriteInterval = std::chrono::seconds(1);
 constexpr Duration kPause = std::chrono::seconds(5);  // between two ticks, which come at once
 
 // No NodeManager reports the death of an unmanaged master. Tusk's own call every second, so a much
@@ -41,11 +39,7 @@ void ResourceManager::Tick() {
       if (Application* application = applications_.Find(id))
         TickApplicationLocked(application, now);
     }
-    for (const ContainerId& id : due_.grants.TakeDue(now)) {
-      CompletedLocked({.id = id,
-                       .exit_status = exit_status::kAborted,
-                       .diagnostics = "Container expired since it was unused"});
-    }
+    containers_.ExpireUnstarted(now);
     const auto deadline = scheduler_->NextDeadline();
     if (room_changed_ || (deadline && *deadline <= now)) {
       AssignLocked();
@@ -53,11 +47,7 @@ void ResourceManager::Tick() {
       if (nodes_.awaited() == 0 || now >= term_began_ + options_.crash_expiry) PreemptLocked();
     }
     starvation_.Update(*scheduler_, now);
-    // The last room on a disk is kept for what has to be logged.
-    if (!changed_.empty() && now >= last_write_ + kLazyWriteInterval &&
-        (log_ == nullptr || log_->CheckRoom(0).ok())) {
-      WriteChangesLocked();
-    }
+    outbox_.WriteIfDue();
   }
   Drain();
 }
@@ -93,7 +83,7 @@ void ResourceManager::TickApplicationLocked(Application* application, TimePoint 
                                           [&](const auto& w) { return w.until > now; });
   for (auto it = over; it != waiters.end(); ++it) {
     VersionedReport answer{ReportLocked(*application, &it->user), application->version};
-    ReplyLocked([done = std::move(it->done), answer = std::move(answer)] { done(answer); });
+    outbox_.Reply([done = std::move(it->done), answer = std::move(answer)] { done(answer); });
   }
   waiters.erase(over, waiters.end());
   Deadlines<ApplicationId>& deadlines = due_.applications;
@@ -107,9 +97,9 @@ void ResourceManager::TickApplicationLocked(Application* application, TimePoint 
   if (attempt == nullptr || attempt->ended()) return;
   if (attempt->state == Attempt::State::kFinishing) {
     if (reached(attempt->finishing_since + options_.master_expiry)) {
-      CompletedLocked({.id = *attempt->master,
-                       .exit_status = exit_status::kKilledAfterAppCompletion,
-                       .diagnostics = "The master did not exit after it had unregistered"});
+      containers_.Completed({.id = *attempt->master,
+                             .exit_status = exit_status::kKilledAfterAppCompletion,
+                             .diagnostics = "The master did not exit after it had unregistered"});
     }
     return;
   }
@@ -118,7 +108,7 @@ void ResourceManager::TickApplicationLocked(Application* application, TimePoint 
     return KillLocked(application, "Application killed due to exceeding its lifetime period");
   }
   if (attempt->session.holds() && reached(attempt->session.held_until())) {
-    ReplyLocked(
+    outbox_.Reply(
         [done = attempt->session.TakeHeld(), answer = AnswerLocked(attempt)] { done(answer); });
   }
   const bool should_call =

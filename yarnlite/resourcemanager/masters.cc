@@ -5,18 +5,12 @@
 #include "yarnlite/api/text_limits.h"
 #include "yarnlite/resourcemanager/resource_manager.h"
 #include "yarnlite/resourcemanager/state/state_log.h"
-#include "yarnlite/wire/tokens.h"
 
 namespace tusk::yarnlite {
 namespace {
 
-constexpr const char* kProxyBase = "APPLICATION_WEB_PROXY_BASE";
-constexpr const char* kSubmitTime = "APP_SUBMIT_TIME_ENV";
-
 // What a container's end tells of why its application killed it.
 constexpr size_t kMaxReason = 1000;
-// A master may name any container in a release.
-constexpr size_t kMaxEarlyReleases = 100'000;
 // Drivers of older releases never register again, and repeat their call twice a second.
 constexpr int kMaxRefusedCalls = 25;
 
@@ -31,6 +25,16 @@ bool CountsAsFailure(int exit_code) {
 // ConcurrentModificationException if the two meet. So it sees RUNNING a moment later than in Hadoop.
 bool RunsFromFirstAllocate(const Application& application) {
   return application.submission.type == "SPARK";
+}
+
+std::string MasterDiagnostics(const ApplicationAttemptId& attempt, const ContainerStatus& status,
+                              const std::string& logs) {
+  if (status.exit_status == exit_status::kNoNodeCanRunIt) return status.diagnostics;
+  std::string text = "AM Container for " + attempt.ToString() +
+                     " exited with  exitCode: " + std::to_string(status.exit_status) +
+                     "\nFailing this attempt.Diagnostics: " + status.diagnostics;
+  if (!logs.empty()) text += "\nIts logs: " + logs;
+  return text;
 }
 
 Status AttemptGone(const ApplicationAttemptId& id) {
@@ -70,7 +74,7 @@ void ResourceManager::StartAttemptLocked(Application* application, bool yields) 
   if (application->submission.unmanaged) attempt.state = Attempt::State::kLaunched;
   EnqueueLocked(*application, attempt, yields);
   application->attempts.emplace(attempt.id.attempt, std::move(attempt));
-  LogLocked(application->id());
+  outbox_.Log(application->id());
   ChangedLocked(application);
 }
 
@@ -100,15 +104,15 @@ void ResourceManager::EndAttemptLocked(Application* application, Attempt* attemp
   for (auto it = attempt->containers.begin(); it != attempt->containers.end();) {
     const ContainerId id = (it++)->first;
     if (spare_master && attempt->master == id) continue;
-    commands[RemoveContainerLocked(id).node].kills.push_back({id, exit_code, why});
+    commands[containers_.Remove(id).node].kills.push_back({id, exit_code, why});
   }
-  for (auto& [node, command] : commands) SendLocked(node, std::move(command));
+  for (auto& [node, command] : commands) outbox_.Send(node, std::move(command));
   std::vector<ContainerId> ended;  // Nobody is left to be told of them.
   for (const auto& [id, node] : attempt->unconfirmed) ended.push_back(id);
-  ConfirmEndsLocked(attempt, ended);
+  containers_.ConfirmEnds(attempt, ended);
   attempt->released_earlier.clear();
   attempt->ended_earlier.clear();
-  LogLocked(application->id());
+  outbox_.Log(application->id());
 
   const bool master_stays = spare_master && !attempt->containers.empty();
   attempt->state = master_stays ? Attempt::State::kFinishing : state;
@@ -125,8 +129,23 @@ void ResourceManager::EndAttemptLocked(Application* application, Attempt* attemp
   if (AllocateDone held = attempt->session.TakeHeld()) {
     StatusOr<AllocateAnswer> answer = AttemptGone(attempt->id);
     if (spare_master) answer = attempt->session.EmptyAnswer();
-    ReplyLocked([held = std::move(held), answer = std::move(answer)] { held(answer); });
+    outbox_.Reply([held = std::move(held), answer = std::move(answer)] { held(answer); });
   }
+}
+
+void ResourceManager::MasterEndedLocked(Application* application, Attempt* attempt,
+                                        const ContainerStatus& status) {
+  if (attempt->state == Attempt::State::kFinishing) {
+    attempt->state = Attempt::State::kFinished;
+    scheduler_->RemoveAttempt(attempt->id);
+    outbox_.changed().Add(application->id());
+    CleanUpLocked(application);
+    return;
+  }
+  AttemptFailedLocked(
+      application, attempt, status.exit_status,
+      MasterDiagnostics(attempt->id, status,
+                        "yarn logs -applicationId " + application->id().ToString()));
 }
 
 void ResourceManager::AttemptFailedLocked(Application* application, Attempt* attempt, int exit_code,
@@ -158,15 +177,15 @@ void ResourceManager::EndApplicationLocked(Application* application, Application
   application->diagnostics = diagnostics;
   application->finish_ms = clock_->WallMillis();
   if (state == ApplicationState::kFinished) application->progress = 1;
-  LogLocked(application->id());
+  outbox_.Log(application->id());
   ChangedLocked(application);
 }
 
 void ResourceManager::CleanUpLocked(Application* application) {
   const ApplicationId id = application->id();
-  for (const NodeId& node : application->nodes) SendLocked(node, {.ended_applications = {id}});
+  for (const NodeId& node : application->nodes) outbox_.Send(node, {.ended_applications = {id}});
   due_.applications.Remove(id);
-  if (const auto forgotten = applications_.Ended(id)) changed_.Add(*forgotten);
+  if (const auto forgotten = applications_.Ended(id)) outbox_.changed().Add(*forgotten);
 }
 
 // ---- grants
@@ -179,17 +198,16 @@ void ResourceManager::AssignLocked() {
 void ResourceManager::GrantLocked(const Grant& grant) {
   Application* application = applications_.Find(grant.id.attempt.application);
   Attempt* attempt = applications_.FindAttempt(grant.id.attempt);
-  const LiveContainer& live = AddContainerLocked(grant);
-  const Token token = ContainerTokenLocked(*application, grant);
+  const LiveContainer& live = containers_.Add(grant);
 
   if (grant.is_master) {
     attempt->master = grant.id;
     attempt->master_http_address = live.node_http_address;
     attempt->state = Attempt::State::kAllocated;
-    attempt->launch = MakeLaunchLocked(*application, *attempt, token);
+    attempt->launch = tokens_.MasterLaunch(*application, grant, term_.log_id);
     application->launch_ms = live.granted_ms;
-    LogLocked(application->id());
-    SendLocked(grant.node, {.launches = {*attempt->launch}});
+    outbox_.Log(application->id());
+    outbox_.Send(grant.node, {.launches = {*attempt->launch}});
     ChangedLocked(application);
     return;
   }
@@ -200,47 +218,18 @@ void ResourceManager::GrantLocked(const Grant& grant) {
   container.resource = grant.resource;
   container.priority = grant.priority;
   container.allocation_request_id = grant.allocation_request_id;
-  container.token = token;
+  container.token = tokens_.ContainerToken(*application, grant, term_.log_id);
   attempt->session.news().granted.push_back(std::move(container));
   if (attempt->nodes_with_token.insert(grant.node).second) {
-    attempt->session.news().nm_tokens.emplace_back(
-        grant.node, MakeNmToken(nm_secrets_, attempt->id, grant.node, application->user));
+    attempt->session.news().nm_tokens.emplace_back(grant.node,
+                                                   tokens_.NmToken(*application, grant));
   }
   FeedLocked(attempt);
 }
 
-Token ResourceManager::ContainerTokenLocked(const Application& application,
-                                            const Grant& grant) const {
-  ContainerClaims claims;
-  claims.id = grant.id;
-  claims.node = grant.node;
-  claims.user = application.user;
-  claims.resource = grant.resource;
-  claims.priority = grant.priority;
-  claims.created_ms = clock_->WallMillis();
-  claims.expires_ms = claims.created_ms + ToMillis(options_.container_expiry);
-  claims.resource_manager = term_.log_id;
-  claims.allocation_request_id = grant.allocation_request_id;
-  claims.is_master = grant.is_master;
-  return MakeContainerToken(container_secrets_, claims);
-}
-
-LaunchMaster ResourceManager::MakeLaunchLocked(const Application& application,
-                                               const Attempt& attempt, const Token& token) const {
-  LaunchMaster launch;
-  launch.container_token = token;
-  launch.context = application.submission.master;
-  launch.context.environment[kProxyBase] = "/proxy/" + application.id().ToString();
-  launch.context.environment[kSubmitTime] = std::to_string(application.submit_ms);
-  Credentials credentials = application.credentials;
-  credentials.tokens[""] = MakeAmRmToken(amrm_secrets_, attempt.id);
-  launch.context.tokens = SerializeCredentials(credentials);
-  return launch;
-}
-
 void ResourceManager::FeedLocked(Attempt* attempt) {
   if (!attempt->session.holds() || !attempt->session.has_news()) return;
-  ReplyLocked(
+  outbox_.Reply(
       [held = attempt->session.TakeHeld(), answer = AnswerLocked(attempt)] { held(answer); });
 }
 
@@ -292,7 +281,7 @@ StatusOr<MasterRegistered> ResourceManager::RegisterMaster(const ApplicationAtte
       attempt->rpc_port = address.rpc_port;
       attempt->tracking_url = address.tracking_url;
       if (!RunsFromFirstAllocate(*application)) application->state = ApplicationState::kRunning;
-      changed_.Add(id.application);
+      outbox_.changed().Add(id.application);
       ChangedLocked(application);
     }
   }
@@ -309,7 +298,7 @@ void ResourceManager::Allocate(const ApplicationAttemptId& id, AllocateRequest r
     MutexLock lock(mu_);
     auto answer = AllocateLocked(id, request);
     if (answer) {
-      ReplyLocked([done = std::move(done), answer = std::move(*answer)] { done(answer); });
+      outbox_.Reply([done = std::move(done), answer = std::move(*answer)] { done(answer); });
     } else {
       Attempt* attempt = applications_.FindAttempt(id);
       attempt->session.Hold(std::move(done), clock_->Now() + options_.hold);
@@ -337,22 +326,22 @@ std::optional<StatusOr<AllocateAnswer>> ResourceManager::AllocateLocked(
   }
   AllocateSession& session = attempt->session;
   if (AllocateDone held = session.TakeHeld()) {
-    ReplyLocked([held = std::move(held), answer = session.EmptyAnswer()] { held(answer); });
+    outbox_.Reply([held = std::move(held), answer = session.EmptyAnswer()] { held(answer); });
   }
   const auto repeated = session.Begin(id, request.response_id);
   if (!repeated.ok()) return repeated.status();
   if (repeated->has_value()) return **repeated;
   std::vector<ContainerId> confirmed;
   for (const ContainerStatus& status : session.last_completed()) confirmed.push_back(status.id);
-  ConfirmEndsLocked(attempt, confirmed);
+  containers_.ConfirmEnds(attempt, confirmed);
 
   if (const Status asked = scheduler_->UpdateAsks(id, request.update); !asked.ok()) return asked;
-  for (const ContainerId& container : request.release) ReleaseLocked(attempt, container);
+  for (const ContainerId& container : request.release) containers_.Release(attempt, container);
   const bool moved = !request.tracking_url.empty() && request.tracking_url != attempt->tracking_url;
   if (moved) attempt->tracking_url = request.tracking_url;
   const bool begins = application->state == ApplicationState::kAccepted;
   if (begins) application->state = ApplicationState::kRunning;
-  if (begins || moved) changed_.Add(id.application);
+  if (begins || moved) outbox_.changed().Add(id.application);
   if (begins || moved || application->progress != request.progress) {
     application->progress = request.progress;
     ChangedLocked(application);
@@ -362,21 +351,6 @@ std::optional<StatusOr<AllocateAnswer>> ResourceManager::AllocateLocked(
     return AnswerLocked(attempt);
   }
   return std::nullopt;
-}
-
-void ResourceManager::ReleaseLocked(Attempt* attempt, const ContainerId& container) {
-  const auto it = attempt->containers.find(container);
-  if (it ==
-      attempt->containers.end()) {  // It has ended meanwhile, or its node has yet to report it.
-    if (OwnerOfEarlierLocked(container) == attempt &&
-        attempt->released_earlier.size() < kMaxEarlyReleases) {
-      attempt->released_earlier.insert(container);
-    }
-    return;
-  }
-  const std::string why = "Container released by application";
-  SendLocked(it->second.node, {.kills = {{container, exit_status::kAborted, why}}});
-  CompletedLocked({container, ContainerState::kComplete, exit_status::kAborted, why, {}});
 }
 
 StatusOr<bool> ResourceManager::FinishMaster(const ApplicationAttemptId& id, FinalStatus status,

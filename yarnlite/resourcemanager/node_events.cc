@@ -15,7 +15,6 @@ namespace {
 constexpr Duration kShortSilence = std::chrono::seconds(5);
 constexpr int64_t kDrainCheckMs = 60'000;  // The wall clock may be set meanwhile.
 
-PLANTED_BUG(kAdoptsBeyondRoom, "planted.rm_adopts_beyond_room");
 PLANTED_BUG(kForgetsAbsentNodes, "planted.rm_forgets_absent_nodes");
 
 }  // namespace
@@ -50,16 +49,17 @@ void ResourceManager::RegisterNode(const NodeRegistration& registration, const s
     due_.nodes.Add(id, clock_->Now());
     if (!same) {
       ResizeLocked(*node);
-      LogLocked(id);
+      outbox_.Log(id);
     }
-    WhenDurableLocked(
-        [done = std::move(done),
-         answer = NodeAccepted{term_.log_id, *container_secrets_.Current(), *nm_secrets_.Current(),
-                               options_.heartbeat_interval, epoch_}] { done(answer); });
+    NodeAccepted answer{.resource_manager = term_.log_id,
+                        .heartbeat_interval = options_.heartbeat_interval,
+                        .epoch = epoch_};
+    tokens_.AddKeys(&answer);
+    outbox_.ReplyWhenDurable([done = std::move(done), answer] { done(answer); });
     const NodeState before = node->state;
     UpdateNodeLocked(node);
     if (!same && node->state == before) TellMastersLocked(*node);
-    ReconcileLocked(node, known);
+    containers_.Reconcile(node, known);
     AssignLocked();
   }
   LOG_INFO("node registered id={} rack={} capability={} again={}", id.ToString(), rack,
@@ -82,49 +82,6 @@ void ResourceManager::ResizeLocked(const Node& node) {
   }
 }
 
-void ResourceManager::ReconcileLocked(Node* node, bool known) {
-  NodeRegistration& registration = node->registration;
-  const NodeId& id = registration.id;
-  const auto statuses = std::exchange(registration.containers, {});
-  const auto applications = std::exchange(registration.applications, {});
-  // A container of the log that the node does not report has not been started, or its master has
-  // confirmed its end.
-  node->expected.clear();
-  changed_.Add(id);
-  NodeCommand command;
-  std::set<ContainerId> unreported = node->containers;
-  // The NodeManager itself ends the containers of another log.
-  if (registration.resource_manager == term_.log_id) {
-    for (const ContainerStatus& status : statuses) {
-      unreported.erase(status.id);
-      if (status.state == ContainerState::kComplete) ReportedEndLocked(node, status, &command);
-    }
-    for (const ContainerStatus& status : statuses) {
-      if (status.state == ContainerState::kComplete) continue;
-      const bool may_adopt = known && HasRoomLocked(*node, status.resource);
-      ReportedRunningLocked(node, status, may_adopt, &command);
-    }
-    for (const ApplicationId& application : applications)
-      ReportedFilesLocked(*node, application, &command);
-  }
-  for (const ContainerId& container : unreported) {
-    if (!node->containers.contains(container)) continue;  // It has ended with its master.
-    const Attempt* attempt = applications_.FindAttempt(container.attempt);
-    if (attempt->containers.at(container).phase == LiveContainer::Phase::kRunning) {
-      AbortLocked(node, container, "The NodeManager " + id.ToString() + " knows nothing of it");
-    } else if (attempt->launch && attempt->master == container) {
-      command.launches.push_back(*attempt->launch);  // it may have been lost with the stream
-    }
-  }
-  SendLocked(id, std::move(command));
-}
-
-bool ResourceManager::HasRoomLocked(const Node& node, const Resource& resource) const {
-  Resource needed = scheduler_->NodeUsed(node.registration.id) + resource;
-  if (!scheduler_->CountsVcores()) needed.vcores = 0;
-  return needed.FitsIn(node.registration.capability) || kAdoptsBeyondRoom.Chosen();
-}
-
 // ---- messages
 
 bool ResourceManager::NodeSays(const NodeId& id, NodeSession session, const NodeMessage& message) {
@@ -142,13 +99,7 @@ bool ResourceManager::NodeSays(const NodeId& id, NodeSession session, const Node
         was_healthy != node->health.health_report.empty()) {
       UpdateNodeLocked(node);
     }
-    NodeCommand command;
-    for (const ContainerStatus& status : message.started) {
-      ReportedRunningLocked(node, status, HasRoomLocked(*node, status.resource), &command);
-    }
-    for (const ContainerStatus& status : message.completed)
-      ReportedEndLocked(node, status, &command);
-    SendLocked(id, std::move(command));
+    containers_.HandleMessage(node, message);
     AssignIfRoomChangedLocked();
   }
   Drain();
@@ -200,8 +151,8 @@ void ResourceManager::LeaveAloneLocked(Node* node) {
   for (const ContainerId& container : std::set(node->containers)) {
     const Attempt* attempt = applications_.FindAttempt(container.attempt);
     if (attempt == nullptr || !attempt->launch || attempt->master != container) continue;
-    AbortLocked(node, container,
-                "The NodeManager " + id.ToString() + " was silent and did not start it");
+    containers_.Abort(node, container,
+                      "The NodeManager " + id.ToString() + " was silent and did not start it");
   }
 }
 
@@ -214,11 +165,11 @@ void ResourceManager::LoseNodeLocked(Node* node, NodeState state, const std::str
   if (kForgetsAbsentNodes.Chosen()) lost.clear();
   lost.insert(node->containers.begin(), node->containers.end());
   for (const ContainerId& container : lost) {
-    AbortLocked(node, container,
-                "Container released on a *lost* node: " + id.ToString() + " " + why);
+    containers_.Abort(node, container,
+                      "Container released on a *lost* node: " + id.ToString() + " " + why);
   }
   for (auto& [container, reported] : node->ended) reported = false;  // It will repeat nothing.
-  LogLocked(id);
+  outbox_.Log(id);
   TellMastersLocked(*node);
   room_changed_ = true;
 }
@@ -269,8 +220,8 @@ void ResourceManager::SetDrainLocked(const std::string& host, int64_t until_ms) 
     drains_.erase(host);
     due_.drains.Remove(host);
   }
-  changed_.AddDrain(host, until_ms);
-  must_log_ = true;
+  outbox_.changed().AddDrain(host, until_ms);
+  outbox_.AwaitChanges();
   for (Node* node : nodes_.OnHost(host)) {
     if (node->live() && !node->awaited()) UpdateNodeLocked(node);
   }

@@ -120,9 +120,9 @@ void ResourceManager::PreemptLocked() {
       continue;
     }
     const std::string why = "Container preempted by scheduler: " + kill.why;
-    SendLocked(attempt->containers.at(kill.id).node,
-               {.kills = {{kill.id, exit_status::kPreempted, why}}});
-    CompletedLocked({kill.id, ContainerState::kComplete, exit_status::kPreempted, why, {}});
+    outbox_.Send(attempt->containers.at(kill.id).node,
+                 {.kills = {{kill.id, exit_status::kPreempted, why}}});
+    containers_.Completed({kill.id, ContainerState::kComplete, exit_status::kPreempted, why, {}});
   }
   for (const ApplicationAttemptId& id : preemptions.to_tell) {
     Attempt* attempt = applications_.FindAttempt(id);

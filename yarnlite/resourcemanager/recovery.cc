@@ -28,15 +28,16 @@ void ResourceManager::BeginTerm(StoredState state, std::unique_ptr<Scheduler> sc
     last_tick_ = term_began_;
     epoch_ = static_cast<int64_t>(epoch);
     scheduler_ = std::move(scheduler);
-    log_ = std::move(log);
+    containers_.SetTerm(term_, scheduler_.get());
+    outbox_.SetLog(std::move(log));
     last_application_ = 0;
-    changed_.AddHeader(term_);
-    must_log_ = true;
+    outbox_.changed().AddHeader(term_);
+    outbox_.AwaitChanges();
     // A node's size counts at once, so that no ask is refused as too large. Its room is not known yet.
     for (Node& entry : state.nodes) {
       Node* node = nodes_.Restore(std::move(entry));
       const NodeId& id = node->registration.id;
-      changed_.Add(id);
+      outbox_.changed().Add(id);
       if (!node->live()) continue;
       scheduler_->AddNode(id, node->rack, node->registration.capability);
       scheduler_->SetNodeUsable(id, false);
@@ -47,7 +48,7 @@ void ResourceManager::BeginTerm(StoredState state, std::unique_ptr<Scheduler> sc
     for (StoredApplication& entry : state.applications) RestoreApplicationLocked(std::move(entry));
     for (auto& [id, node] : nodes_.all()) {
       for (const auto& [container, reported] : std::exchange(node.ended, {})) {
-        AbortLocked(&node, container, kLostBefore);
+        containers_.Abort(&node, container, kLostBefore);
       }
     }
   }
@@ -88,11 +89,10 @@ void ResourceManager::RestoreMasterLocked(Application* application, Attempt* att
         {.id = grant.id, .exit_status = exit_status::kAborted, .diagnostics = kLostBefore});
   }
   scheduler_->Adopt(grant);
-  AddContainerLocked(grant);
-  if (attempt->state != Attempt::State::kAllocated) return StartedLocked(grant.id);
+  containers_.Add(grant);
+  if (attempt->state != Attempt::State::kAllocated) return containers_.Started(grant.id);
   // It is sent if the node turns out not to have it.
-  attempt->launch =
-      MakeLaunchLocked(*application, *attempt, ContainerTokenLocked(*application, grant));
+  attempt->launch = tokens_.MasterLaunch(*application, grant, term_.log_id);
 }
 
 void ResourceManager::EndTerm() {
@@ -107,8 +107,8 @@ void ResourceManager::EndTerm() {
       if (node.live()) scheduler_->RemoveNode(id);
     }
     active_ = false;
-    log_ = nullptr;
-    changed_ = {};
+    outbox_.SetLog(nullptr);
+    containers_.EndTerm();
     unrestored_ = 0;
     applications_ = ApplicationTable(options_.max_completed);
     nodes_ = {};

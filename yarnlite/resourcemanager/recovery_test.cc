@@ -211,9 +211,10 @@ class RunningRecoveryTest : public RecoveryTest {
 };
 
 TEST_F(RunningRecoveryTest, AMasterKeepsItsTokenAndIsToldToRegisterAgain) {
-  const Token token = MakeAmRmToken(rm_->amrm_secrets(), attempt_);
+  const Token token = MakeAmRmToken(rm_->tokens().amrm_secrets(), attempt_);
   Restart();
-  EXPECT_EQ(VerifyAmRmIdentifier(rm_->amrm_secrets(), token.identifier)->password, token.password);
+  EXPECT_EQ(VerifyAmRmIdentifier(rm_->tokens().amrm_secrets(), token.identifier)->password,
+            token.password);
   EXPECT_EQ(Report(attempt_.application).state, ApplicationState::kRunning);
   Allocate(attempt_, 1);
   EXPECT_THAT(*allocated_, HasReason(Reason::kApplicationMasterNotRegistered));

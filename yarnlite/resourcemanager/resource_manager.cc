@@ -1,28 +1,18 @@
-// What submitters and users ask, and the outbox. Masters: masters.cc. Nodes: node_events.cc.
-// Containers: containers.cc. Time: expiry.cc. Terms: recovery.cc.
+// What submitters and users ask. Masters: masters.cc. Nodes: node_events.cc. Time: expiry.cc.
+// Terms: recovery.cc.
 #include "yarnlite/resourcemanager/resource_manager.h"
 
 #include <algorithm>
 
 #include "common/base/log.h"
 #include "common/base/web_url.h"
-#include "common/security/digest.h"
 #include "yarnlite/api/text_limits.h"
 #include "yarnlite/resourcemanager/state/state_log.h"
-#include "yarnlite/wire/tokens.h"
 
 namespace tusk::yarnlite {
 namespace {
 
 constexpr Resource kDefaultMaster{256, 1};
-
-void AddKey(const std::string& secret, std::string_view token_kind, TokenSecrets* secrets) {
-  if (secret.empty()) {
-    secrets->Roll();
-  } else {
-    secrets->Add({.id = 1, .bytes = HmacSha1(secret, token_kind)});
-  }
-}
 
 }  // namespace
 
@@ -31,13 +21,13 @@ ResourceManager::ResourceManager(ResourceManagerOptions options,
                                  NodeLink* link)
     : options_(std::move(options)),
       clock_(clock),
-      link_(link),
+      tokens_(options_.token_secret, options_.container_expiry, clock),
       term_{.log_id = options_.start_ms, .start_ms = options_.start_ms},
       scheduler_(std::move(scheduler)),
-      applications_(options_.max_completed) {
-  AddKey(options_.token_secret, kAmRmTokenKind, &amrm_secrets_);
-  AddKey(options_.token_secret, kNmTokenKind, &nm_secrets_);
-  AddKey(options_.token_secret, kContainerTokenKind, &container_secrets_);
+      applications_(options_.max_completed),
+      outbox_(&applications_, &nodes_, link, clock),
+      containers_(&applications_, &nodes_, &outbox_, this, options_.container_expiry, clock) {
+  containers_.SetTerm(term_, scheduler_.get());
 }
 
 // ---- the outbox
@@ -52,50 +42,24 @@ void ResourceManager::Drain() {
     std::deque<std::function<void()>> work;
     {
       MutexLock lock(mu_);
-      if (must_log_) WriteChangesLocked();
-      if (outbox_.empty()) {
+      work = outbox_.Take();
+      if (work.empty()) {
         draining_ = false;
         return;
       }
-      work.swap(outbox_);
     }
     for (const auto& send : work) send();
   }
 }
 
-void ResourceManager::SendLocked(const NodeId& id, NodeCommand command) {
-  const Node* node = nodes_.Find(id);
-  if (node == nullptr || !node->connected || command.empty()) return;
-  WhenDurableLocked([link = link_, session = node->session, command = std::move(command)] {
-    link->Send(session, command);
-  });
-}
-
-void ResourceManager::WhenDurableLocked(std::function<void()> send) {
-  if (log_ == nullptr) return ReplyLocked(std::move(send));
-  ReplyLocked([log = log_, send = std::move(send)]() mutable {
-    log->WhenDurable([send = std::move(send)](const Status& durable) {
-      if (durable.ok()) send();
-    });
-  });
-}
-
 void ResourceManager::WhenDurable(std::function<void(Status)> done) {
   MutexLock lock(mu_);
-  if (must_log_) WriteChangesLocked();
-  const std::shared_ptr<StateLog> log = log_;
+  outbox_.WriteIfAwaited();
+  const std::shared_ptr<StateLog> log = outbox_.log();
   const bool active = active_;
   lock.Unlock();
   if (log != nullptr) return log->WhenDurable(std::move(done));
   done(active ? Status::Ok() : NotActiveError());
-}
-
-// All changes go together, so the log always holds a state that the core has been in.
-void ResourceManager::WriteChangesLocked() {
-  StateChanges changes = changed_.Take(applications_, nodes_);
-  if (log_ != nullptr) log_->Write(std::move(changes), /*awaited=*/must_log_);
-  must_log_ = false;
-  last_write_ = clock_->Now();
 }
 
 // ---- submission
@@ -129,12 +93,12 @@ Status ResourceManager::Submit(const User& user, ApplicationSubmission submissio
     if (!active_ || !given || id.id <= 0) return UnknownApplication(id);
     if (applications_.Find(id) != nullptr) return Status::Ok();  // a retry
     RETURN_IF_ERROR(AdmitLocked(user, &submission));
-    if (log_ != nullptr) RETURN_IF_ERROR(log_->CheckRoom(std::ssize(launch)));
+    RETURN_IF_ERROR(outbox_.CheckRoom(std::ssize(launch)));
     if (!submission.unmanaged) {
       if (submission.master_resource == Resource{}) submission.master_resource = kDefaultMaster;
       ASSIGN_OR_RETURN(submission.master_resource,
                        scheduler_->Normalize(submission.master_resource));
-      changed_.AddLaunch(id, std::move(launch));
+      outbox_.changed().AddLaunch(id, std::move(launch));
     }
     Application application;
     application.max_attempts = submission.max_attempts > 0
@@ -200,7 +164,7 @@ ApplicationReport ResourceManager::ReportLocked(const Application& application,
   }
   const bool owner = user != nullptr && user->name == application.user;
   if (application.submission.unmanaged && owner && attempt != nullptr && !attempt->ended()) {
-    report.amrm_token = MakeAmRmToken(amrm_secrets_, attempt->id);
+    report.amrm_token = tokens_.AmRmToken(attempt->id);
   }
   return report;
 }
@@ -232,7 +196,7 @@ void ResourceManager::ChangedLocked(Application* application) {
   ++application->version;
   for (Application::Waiter& waiter : application->waiters) {
     VersionedReport answer{ReportLocked(*application, &waiter.user), application->version};
-    ReplyLocked([done = std::move(waiter.done), answer = std::move(answer)] { done(answer); });
+    outbox_.Reply([done = std::move(waiter.done), answer = std::move(answer)] { done(answer); });
   }
   application->waiters.clear();
 }
@@ -346,11 +310,11 @@ std::pair<Resource, Resource> ResourceManager::UsedAndTotal() const {
 void ResourceManager::RefuseHeldCallsLocked(const Status& why) {
   for (auto& [id, application] : applications_.all()) {
     for (Application::Waiter& waiter : std::exchange(application.waiters, {})) {
-      ReplyLocked([done = std::move(waiter.done), why] { done(why); });
+      outbox_.Reply([done = std::move(waiter.done), why] { done(why); });
     }
     Attempt* attempt = application.current();
     if (attempt != nullptr && attempt->session.holds()) {
-      ReplyLocked([held = attempt->session.TakeHeld(), why] { held(why); });
+      outbox_.Reply([held = attempt->session.TakeHeld(), why] { held(why); });
     }
   }
 }
@@ -359,7 +323,7 @@ void ResourceManager::Stop() {
   {
     MutexLock lock(mu_);
     stopped_ = true;
-    must_log_ = true;
+    outbox_.AwaitChanges();
     RefuseHeldCallsLocked(UnavailableError("the ResourceManager is stopping", Reason::kRetriable));
   }
   Drain();

@@ -12,7 +12,6 @@
 // Fails:   every refusal is a Status with YARN's reason; texts are Hadoop's where it has one.
 #pragma once
 
-#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -24,7 +23,6 @@
 #include "common/base/clock.h"
 #include "common/base/status.h"
 #include "common/concurrent/mutex.h"
-#include "common/security/token_secrets.h"
 #include "common/security/user.h"
 #include "yarnlite/api/application.h"
 #include "yarnlite/api/node_protocol.h"
@@ -32,14 +30,15 @@
 #include "yarnlite/resourcemanager/applications.h"
 #include "yarnlite/resourcemanager/attempts.h"
 #include "yarnlite/resourcemanager/deadlines.h"
+#include "yarnlite/resourcemanager/live_containers.h"
 #include "yarnlite/resourcemanager/nodes.h"
+#include "yarnlite/resourcemanager/outbox.h"
 #include "yarnlite/resourcemanager/records.h"
 #include "yarnlite/resourcemanager/starvation.h"
+#include "yarnlite/resourcemanager/token_issuer.h"
 #include "yarnlite/scheduler/scheduler.h"
 
 namespace tusk::yarnlite {
-
-class StateLog;
 
 struct ResourceManagerOptions {
   int64_t start_ms = 0;  // of this process
@@ -62,14 +61,6 @@ struct ResourceManagerOptions {
   std::string history_address;                           // The history server has its pages there.
 };
 
-// How commands reach a node. Called without locks, one caller at a time, must not block.
-class NodeLink {
- public:
-  virtual ~NodeLink() = default;
-  // Dropped when the session is no longer there: its next registration tells what it missed.
-  virtual void Send(NodeSession session, NodeCommand command) = 0;
-};
-
 struct MasterAddress {
   std::string host;
   int rpc_port = -1;
@@ -89,7 +80,7 @@ struct TermInfo {
   int unrestored_applications = 0;  // that failed because their record was unreadable
 };
 
-class ResourceManager {
+class ResourceManager final : private ContainerListener {
  public:
   ResourceManager(ResourceManagerOptions options, std::unique_ptr<Scheduler> scheduler,
                   const Clock* clock, NodeLink* link);
@@ -167,26 +158,20 @@ class ResourceManager {
   // Answers all held calls; nothing is held afterwards. Logs what was put off.
   void Stop() EXCLUDES(mu_);
 
-  const TokenSecrets& amrm_secrets() const { return amrm_secrets_; }
+  const TokenIssuer& tokens() const { return tokens_; }
   const ResourceManagerOptions& options() const { return options_; }
 
  private:
+  void CapacityFreedLocked() override REQUIRES(mu_) { room_changed_ = true; }
+  void ChangedLocked(Application* application) override REQUIRES(mu_);
+  void FeedLocked(Attempt* attempt) override REQUIRES(mu_);
+  void MasterEndedLocked(Application* application, Attempt* attempt,
+                         const ContainerStatus& status) override REQUIRES(mu_);
+  void AttemptFailedLocked(Application* application, Attempt* attempt, int exit_code,
+                           const std::string& diagnostics) override REQUIRES(mu_);
+
   // Logs and runs what was decided, in order, without the lock. Every public method ends with it.
   void Drain() EXCLUDES(mu_);
-  void SendLocked(const NodeId& id, NodeCommand command) REQUIRES(mu_);
-  void ReplyLocked(std::function<void()> reply) REQUIRES(mu_) {
-    outbox_.push_back(std::move(reply));
-  }
-  // As ReplyLocked, but `send` waits for the log, and is dropped if the term ends before.
-  void WhenDurableLocked(std::function<void()> send) REQUIRES(mu_);
-  // Nothing leaves before this application's or node's record is durable. A change that is merely
-  // added to `changed_` is written within a second, and nobody waits for it.
-  template <class Id>
-  void LogLocked(const Id& id) REQUIRES(mu_) {
-    changed_.Add(id);
-    must_log_ = true;
-  }
-  void WriteChangesLocked() REQUIRES(mu_);
   void RefuseHeldCallsLocked(const Status& why) REQUIRES(mu_);
 
   void RestoreApplicationLocked(StoredApplication stored) REQUIRES(mu_);
@@ -195,7 +180,6 @@ class ResourceManager {
   Status UnknownApplication(const ApplicationId& id) const REQUIRES(mu_);
   ApplicationReport ReportLocked(const Application& application, const User* user) const
       REQUIRES(mu_);
-  void ChangedLocked(Application* application) REQUIRES(mu_);
 
   // Puts the name of the queue that takes it into `submission`, or says why none does.
   Status AdmitLocked(const User& user, ApplicationSubmission* submission) const REQUIRES(mu_);
@@ -210,9 +194,6 @@ class ResourceManager {
   void EndAttemptLocked(Application* application, Attempt* attempt, Attempt::State state,
                         const std::string& diagnostics, int exit_code, bool spare_master)
       REQUIRES(mu_);
-  // Its master ended with `exit_code`: another attempt, or the end of the application.
-  void AttemptFailedLocked(Application* application, Attempt* attempt, int exit_code,
-                           const std::string& diagnostics) REQUIRES(mu_);
   void EndApplicationLocked(Application* application, ApplicationState state, FinalStatus status,
                             const std::string& diagnostics) REQUIRES(mu_);
   // Ends it and all it runs, by somebody's order or because its time is over.
@@ -225,55 +206,21 @@ class ResourceManager {
     if (room_changed_) AssignLocked();
   }
   void GrantLocked(const Grant& grant) REQUIRES(mu_);
-  Token ContainerTokenLocked(const Application& application, const Grant& grant) const
-      REQUIRES(mu_);
-  LaunchMaster MakeLaunchLocked(const Application& application, const Attempt& attempt,
-                                const Token& token) const REQUIRES(mu_);
-  void FeedLocked(Attempt* attempt) REQUIRES(mu_);
   AllocateAnswer AnswerLocked(Attempt* attempt) REQUIRES(mu_);
   // Nothing: the call is to be held.
   std::optional<StatusOr<AllocateAnswer>> AllocateLocked(const ApplicationAttemptId& id,
                                                          const AllocateRequest& request)
       REQUIRES(mu_);
-  void ReleaseLocked(Attempt* attempt, const ContainerId& container) REQUIRES(mu_);
   StatusOr<Attempt*> CallerLocked(const ApplicationAttemptId& attempt) REQUIRES(mu_);
-
-  // Enters a container for which the scheduler holds room, and takes it out again.
-  const LiveContainer& AddContainerLocked(const Grant& grant) REQUIRES(mu_);
-  LiveContainer RemoveContainerLocked(const ContainerId& id) REQUIRES(mu_);
-  // A container ended, by whoever's word. Tells its master; a master's own end fails its attempt.
-  void CompletedLocked(const ContainerStatus& status) REQUIRES(mu_);
-  void MasterEndedLocked(Application* application, Attempt* attempt, const ContainerStatus& status)
-      REQUIRES(mu_);
-  void TellEndLocked(Attempt* attempt, Node* node, ContainerStatus status) REQUIRES(mu_);
-  // The master knows of these ends, so their nodes may forget them.
-  void ConfirmEndsLocked(Attempt* attempt, const std::vector<ContainerId>& ids) REQUIRES(mu_);
-  // The running attempt of a container that an earlier ResourceManager granted, if we have neither
-  // adopted that container nor told of its end. Otherwise nullptr.
-  Attempt* OwnerOfEarlierLocked(const ContainerId& id) REQUIRES(mu_);
-  // The container is lost, whether it is ours or an earlier ResourceManager's.
-  void AbortLocked(Node* node, const ContainerId& id, const std::string& why) REQUIRES(mu_);
-  // What follows from a node's report on a container or an application; `command` is the answer.
-  void ReportedRunningLocked(Node* node, const ContainerStatus& status, bool may_adopt,
-                             NodeCommand* command) REQUIRES(mu_);
-  void ReportedEndLocked(Node* node, const ContainerStatus& status, NodeCommand* command)
-      REQUIRES(mu_);
-  void ReportedFilesLocked(const Node& node, const ApplicationId& id, NodeCommand* command)
-      REQUIRES(mu_);
-  void StartedLocked(const ContainerId& id) REQUIRES(mu_);
 
   // Derives the state of a node that has registered, and tells the scheduler and the masters.
   void UpdateNodeLocked(Node* node) REQUIRES(mu_);
   // Gives the scheduler the node's present size and rack, with the containers that it has.
   void ResizeLocked(const Node& node) REQUIRES(mu_);
-  bool HasRoomLocked(const Node& node, const Resource& resource) const REQUIRES(mu_);
   void SetDrainLocked(const std::string& host, int64_t until_ms) REQUIRES(mu_);
   // Nothing new for a node that has not spoken for a while; masters it has not started move on.
   void LeaveAloneLocked(Node* node) REQUIRES(mu_);
   void LoseNodeLocked(Node* node, NodeState state, const std::string& why) REQUIRES(mu_);
-  // A stream came back: what it says it runs against what we think it runs.
-  // Containers of a node that is not `known` were given up, and are not adopted.
-  void ReconcileLocked(Node* node, bool known) REQUIRES(mu_);
   NodeReport NodeReportLocked(const Node& node) const REQUIRES(mu_);
   // A node that is `back` after our start is no news to a master that has yet to register again.
   void TellMastersLocked(const Node& node, bool back = false) REQUIRES(mu_);
@@ -287,10 +234,7 @@ class ResourceManager {
   // Constant after construction.
   const ResourceManagerOptions options_;
   const Clock* const clock_;
-  NodeLink* const link_;
-  TokenSecrets amrm_secrets_;
-  TokenSecrets nm_secrets_;
-  TokenSecrets container_secrets_;
+  const TokenIssuer tokens_;
 
   mutable Mutex mu_;
   bool active_ GUARDED_BY(mu_) = true;
@@ -298,10 +242,6 @@ class ResourceManager {
   int64_t epoch_ GUARDED_BY(mu_) = 0;
   int unrestored_ GUARDED_BY(mu_) = 0;
   TimePoint term_began_ GUARDED_BY(mu_);
-  std::shared_ptr<StateLog> log_ GUARDED_BY(mu_);
-  ChangedRecords changed_ GUARDED_BY(mu_);
-  bool must_log_ GUARDED_BY(mu_) = false;
-  TimePoint last_write_ GUARDED_BY(mu_);
 
   std::unique_ptr<Scheduler> scheduler_ GUARDED_BY(mu_);
   Starvation starvation_ GUARDED_BY(mu_);
@@ -310,13 +250,13 @@ class ResourceManager {
   std::map<std::string, int64_t> drains_ GUARDED_BY(mu_);  // by host: until when, in ms
   struct {
     Deadlines<ApplicationId> applications;
-    Deadlines<ContainerId> grants;  // that have not been started
     Deadlines<NodeId> nodes;
     Deadlines<std::string> drains;
   } due_ GUARDED_BY(mu_);
   int32_t last_application_ GUARDED_BY(mu_) = 0;
   std::optional<TimePoint> last_tick_ GUARDED_BY(mu_);
-  std::deque<std::function<void()>> outbox_ GUARDED_BY(mu_);
+  Outbox outbox_ GUARDED_BY(mu_);
+  LiveContainers containers_ GUARDED_BY(mu_);
   bool draining_ GUARDED_BY(mu_) = false;
   bool room_changed_ GUARDED_BY(mu_) = false;  // since the last AssignLocked
   bool stopped_ GUARDED_BY(mu_) = false;

@@ -144,7 +144,8 @@ RpcProtocol MakeApplicationMasterProtocol(ResourceManager* core) {
 
 TokenVerifier MakeAmRmVerifier(const ResourceManager* core) {
   return [core](std::string_view identifier) -> StatusOr<TokenIdentity> {
-    ASSIGN_OR_RETURN(auto verified, VerifyAmRmIdentifier(core->amrm_secrets(), identifier));
+    ASSIGN_OR_RETURN(auto verified,
+                     VerifyAmRmIdentifier(core->tokens().amrm_secrets(), identifier));
     return TokenIdentity{verified.attempt.ToString(), std::move(verified.password)};
   };
 }

@@ -1,0 +1,71 @@
+#include "yarnlite/resourcemanager/token_issuer.h"
+
+#include "common/security/digest.h"
+#include "yarnlite/wire/tokens.h"
+
+namespace tusk::yarnlite {
+namespace {
+
+constexpr const char* kProxyBase = "APPLICATION_WEB_PROXY_BASE";
+constexpr const char* kSubmitTime = "APP_SUBMIT_TIME_ENV";
+
+void AddFixedKey(const std::string& secret, std::string_view token_kind, TokenSecrets* secrets) {
+  if (secret.empty()) {
+    secrets->Roll();
+  } else {
+    secrets->Add({.id = 1, .bytes = HmacSha1(secret, token_kind)});
+  }
+}
+
+}  // namespace
+
+TokenIssuer::TokenIssuer(const std::string& secret, Duration container_expiry, const Clock* clock)
+    : container_expiry_(container_expiry), clock_(clock) {
+  AddFixedKey(secret, kAmRmTokenKind, &amrm_secrets_);
+  AddFixedKey(secret, kNmTokenKind, &nm_secrets_);
+  AddFixedKey(secret, kContainerTokenKind, &container_secrets_);
+}
+
+Token TokenIssuer::AmRmToken(const ApplicationAttemptId& attempt) const {
+  return MakeAmRmToken(amrm_secrets_, attempt);
+}
+
+Token TokenIssuer::NmToken(const Application& application, const Grant& grant) const {
+  return MakeNmToken(nm_secrets_, grant.id.attempt, grant.node, application.user);
+}
+
+Token TokenIssuer::ContainerToken(const Application& application, const Grant& grant,
+                                  int64_t log_id) const {
+  const int64_t now_ms = clock_->WallMillis();
+  const ContainerClaims claims{.id = grant.id,
+                               .node = grant.node,
+                               .user = application.user,
+                               .resource = grant.resource,
+                               .priority = grant.priority,
+                               .expires_ms = now_ms + ToMillis(container_expiry_),
+                               .created_ms = now_ms,
+                               .resource_manager = log_id,
+                               .allocation_request_id = grant.allocation_request_id,
+                               .is_master = grant.is_master};
+  return MakeContainerToken(container_secrets_, claims);
+}
+
+LaunchMaster TokenIssuer::MasterLaunch(const Application& application, const Grant& grant,
+                                       int64_t log_id) const {
+  LaunchMaster launch;
+  launch.container_token = ContainerToken(application, grant, log_id);
+  launch.context = application.submission.master;
+  launch.context.environment[kProxyBase] = "/proxy/" + application.id().ToString();
+  launch.context.environment[kSubmitTime] = std::to_string(application.submit_ms);
+  Credentials credentials = application.credentials;
+  credentials.tokens[""] = AmRmToken(grant.id.attempt);
+  launch.context.tokens = SerializeCredentials(credentials);
+  return launch;
+}
+
+void TokenIssuer::AddKeys(NodeAccepted* accepted) const {
+  accepted->container_key = *container_secrets_.Current();
+  accepted->nm_token_key = *nm_secrets_.Current();
+}
+
+}  // namespace tusk::yarnlite
