@@ -82,7 +82,7 @@ tusk_unit(unit_resourcemanager COLD yarnlite_resourcemanager_link
 tusk_unit(unit_nodemanager COLD yarnlite_nodemanager yarnlite_nodemanager_link yarnlite_nodemanager_rpc
           yarnlite_nodemanager_web yarnlite_nodemanager_server)
 tusk_units(WARM yarnlite_scheduler)
-tusk_units(COLD yarnlite_resourcemanager yarnlite_node_link yarnlite_node_drain)
+tusk_units(COLD yarnlite_resourcemanager yarnlite_node_link yarnlite_node_drain yarnlite_rpc)
 
 tusk_unit(unit_job_api mapreduce_api mapreduce_formats)
 tusk_unit(unit_rdd mapreduce_rdd mapreduce_python mapreduce_open mapreduce_regex)

@@ -1,1 +1,1 @@
-tusk_folders(api wire scheduler client resourcemanager nodemanager)
+tusk_folders(api wire rpc scheduler client resourcemanager nodemanager)

@@ -45,6 +45,19 @@ inline constexpr DurationKey kRevocationPollInterval{
     .max = std::chrono::seconds(20),
     .doc = "How often the other daemons ask the NameNode which tokens are still valid."};
 
+inline constexpr DurationKey kJobTokenRenewInterval{
+    .name = "tusk.security.job-token.renew-interval",
+    .fallback = std::chrono::hours(1),
+    .min = std::chrono::seconds(1),
+    .max = std::chrono::hours(24),
+    .doc =
+        "How often the ResourceManager renews a job's token, which then lasts 24 times as long."};
+inline constexpr StringKey kResourceManagerAuditLogFile{
+    .name = "tusk.resourcemanager.audit.log.file",
+    .doc = "File of the ResourceManager's audit log, in any mode; empty: none."};
+inline constexpr StringKey kNodeManagerAuditLogFile{
+    .name = "tusk.nodemanager.audit.log.file",
+    .doc = "File of the NodeManager's audit log, in any mode; empty: none."};
 inline constexpr StringKey kTlsCertificateFile{
     .name = "tusk.tls.certificate.file",
     .doc =
@@ -61,9 +74,21 @@ inline constexpr StringKey kTlsAuthority{
     .doc = "The text of that file, which takes its place. Jobs get it in their configuration."};
 
 inline constexpr KeyRef kSecurityKeys[] = {
-    &kSecureMode,         &kEncryption,      &kTokenFile,          &kUnixLogin,
-    &kTrustAllUsers,      &kKeyRollInterval, &kBlockTokenLifetime, &kRevocationPollInterval,
-    &kTlsCertificateFile, &kTlsKeyFile,      &kTlsAuthorityFile,   &kTlsAuthority,
+    &kSecureMode,
+    &kEncryption,
+    &kTokenFile,
+    &kUnixLogin,
+    &kTrustAllUsers,
+    &kKeyRollInterval,
+    &kBlockTokenLifetime,
+    &kRevocationPollInterval,
+    &kJobTokenRenewInterval,
+    &kResourceManagerAuditLogFile,
+    &kNodeManagerAuditLogFile,
+    &kTlsCertificateFile,
+    &kTlsKeyFile,
+    &kTlsAuthorityFile,
+    &kTlsAuthority,
 };
 
 }  // namespace tusk::keys

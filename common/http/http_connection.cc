@@ -19,6 +19,8 @@ namespace tusk {
 
 namespace {
 
+constexpr const char* kTlsRequired =
+    "this cluster encrypts its traffic: use https:// or swebhdfs://";
 constexpr size_t kReadSize = 64 << 10;
 constexpr int64_t kSendPiece = 4 << 20;
 constexpr size_t kStreamBufferBytes = 256 << 10;
@@ -67,12 +69,13 @@ StatusOr<bool> HttpConnection::StartTls() {
   char first = 0;
   ASSIGN_OR_RETURN(const std::optional<size_t> peeked, socket_.stream().Peek(&first, 1));
   if (!peeked.has_value()) return false;
-  if (first != kTlsHandshakeByte) {
+  skipped_tls_ = first != kTlsHandshakeByte;
+  if (skipped_tls_ && options_.plain_path.empty()) {
     // Closing with unread input would reset the connection, and the client would miss the answer.
     RETURN_IF_ERROR(ReceiveReady().status());
-    return InvalidArgumentError("this cluster encrypts its traffic: use https:// or swebhdfs://");
+    return InvalidArgumentError(kTlsRequired);
   }
-  socket_.stream().Encrypt(MakeTlsServer());
+  if (!skipped_tls_) socket_.stream().Encrypt(MakeTlsServer());
   awaits_tls_ = false;
   return true;
 }
@@ -121,6 +124,8 @@ StatusOr<HttpRequest> HttpConnection::TakeRequest() {
   if (!target.starts_with('/')) return InvalidArgumentError("the request has no path");
   const size_t question = std::min(target.find('?'), target.size());
   request.path = PercentDecode(target.substr(0, question));
+  if (skipped_tls_ && request.path != options_.plain_path)
+    return InvalidArgumentError(kTlsRequired);
   if (question < target.size()) request.query = ParseQuery(target.substr(question + 1));
   wants_continue_ =
       ::strcasecmp(std::string(request.headers.Get("Expect")).c_str(), "100-continue") == 0;

@@ -83,6 +83,7 @@ class HttpConnection final : public HttpBodyReader {
   const HttpServerOptions& options_;
   Socket socket_;
   bool awaits_tls_;
+  bool skipped_tls_ = false;
   std::string held_;  // received, not yet parsed
   std::unique_ptr<MessageParser> parser_;
   bool request_begun_ = false;  // its first byte is there

@@ -32,6 +32,7 @@ struct HttpServerOptions {
   Duration idle_timeout = std::chrono::seconds(60);
   Duration send_timeout = std::chrono::seconds(60);
   bool tls = EncryptsTraffic();  // Requests in plain are then refused.
+  std::string plain_path;        // Except for this path, if it is set.
 };
 
 enum class HttpBody : uint8_t {

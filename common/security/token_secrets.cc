@@ -12,6 +12,12 @@ constexpr size_t kKeyBytes = 20;  // SHA-1's own length
 
 }  // namespace
 
+TokenSecrets::TokenSecrets(const KeyDerivation& derive, std::string_view purpose,
+                           const Clock* clock)
+    : clock_(clock) {
+  if (derive != nullptr) derived_ = derive(purpose);
+}
+
 MasterKey TokenSecrets::Roll() {
   MutexLock lock(mu_);
   const int32_t id = keys_.empty() ? 1 : keys_.rbegin()->first + 1;
@@ -30,12 +36,14 @@ void TokenSecrets::ForgetBefore(int32_t id) {
 }
 
 std::optional<MasterKey> TokenSecrets::Current() const {
+  if (derived_) return MasterKey{.id = derived_->IdAt(clock_->WallMillis())};
   MutexLock lock(mu_);
   if (keys_.empty()) return std::nullopt;
   return MasterKey{.id = keys_.rbegin()->first, .bytes = keys_.rbegin()->second};
 }
 
 StatusOr<std::string> TokenSecrets::Password(int32_t key_id, std::string_view identifier) const {
+  if (derived_) return derived_->Password(key_id, identifier);
   std::string key;
   {
     MutexLock lock(mu_);

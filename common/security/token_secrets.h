@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -13,6 +14,7 @@
 
 #include "common/base/status.h"
 #include "common/concurrent/mutex.h"
+#include "common/security/rolling_keys.h"
 
 namespace tusk {
 
@@ -23,9 +25,13 @@ struct MasterKey {
   bool operator==(const MasterKey&) const = default;
 };
 
+using KeyDerivation = std::function<RollingKeys(std::string_view purpose)>;
+
 class TokenSecrets {
  public:
   TokenSecrets() = default;
+  // If `derive` is set, only its keys count. They roll with the clock, and Current leaves their bytes out.
+  TokenSecrets(const KeyDerivation& derive, std::string_view purpose, const Clock* clock);
 
   // A fresh random key becomes the current one; its id is one above every earlier one.
   MasterKey Roll() EXCLUDES(mu_);
@@ -47,6 +53,10 @@ class TokenSecrets {
       EXCLUDES(mu_);
 
  private:
+  // Constant after construction.
+  std::optional<RollingKeys> derived_;
+  const Clock* const clock_ = nullptr;
+
   mutable Mutex mu_;
   std::map<int32_t, std::string> keys_ GUARDED_BY(mu_);
 };

@@ -6,6 +6,7 @@ tusk_library(
        client
        yarnlite_client
        common_config
+       common_login
        common_process
        common_rpc
        common_security

@@ -72,7 +72,7 @@ yarnlite::ContainerLaunchContext MakeLaunchContext(const ProgramLaunch& launch) 
       list == launch.resources.end() ? EncodeResources(launch.resources) : EncodeResources({*list});
   context.environment["HADOOP_USER_NAME"] = launch.user;
   context.local_resources = launch.resources;
-  Credentials credentials;
+  Credentials credentials{.tokens = launch.tokens};
   credentials.secrets[kApplicationSecret] = launch.secret;
   context.tokens = SerializeCredentials(credentials);
   context.service_data[yarnlite::kFileServiceName] = launch.secret;

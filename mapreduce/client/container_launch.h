@@ -69,6 +69,7 @@ struct ProgramLaunch {
   std::map<std::string, yarnlite::LocalResource> resources;  // the program and job.xml among them
   std::map<std::string, std::string> environment;            // beyond what follows from the rest
   std::string secret;                                        // the application's
+  std::map<std::string, Token> tokens;  // A driver gets them from the ResourceManager.
 };
 
 yarnlite::ContainerLaunchContext MakeLaunchContext(const ProgramLaunch& launch);

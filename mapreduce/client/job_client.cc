@@ -13,6 +13,8 @@
 #include "common/concurrent/start_thread.h"
 #include "common/config/engine_keys.h"
 #include "common/config/mapred_keys.h"
+#include "common/config/security_keys.h"
+#include "common/rpc/encryption.h"
 #include "mapreduce/client/container_launch.h"
 #include "mapreduce/client/program_check.h"
 #include "proto/tusk/job.pb.h"
@@ -41,6 +43,31 @@ RpcClientOptions RpcOptions() {
 
 bool HasDriver(const ApplicationReport& report) {
   return report.state == ApplicationState::kRunning && report.rpc_port > 0 && report.host != "N/A";
+}
+
+// A driver runs its owner's code, so it never sees the caller's login.
+RpcIdentity IdentityAtDriver(const ApplicationReport& report, const std::string& user) {
+  if (report.client_token.kind.empty()) return {.user = user};
+  return {.user = user, .token = report.client_token};
+}
+
+// A secure ResourceManager tells other users neither the driver's address nor a token for it.
+Status CheckMayFollow(const ApplicationReport& report, const std::string& user) {
+  const bool is_hidden =
+      report.state == ApplicationState::kRunning && report.host == "N/A" && report.user != user;
+  if (!is_hidden) return Status::Ok();
+  return PermissionDeniedError(
+      "only " + report.user + " and the administrators may look into " + report.id.ToString(),
+      Reason::kAccessControl);
+}
+
+// The files in which the submitter finds the authorities may not exist on a worker.
+Status AddTlsAuthorities(Configuration* configuration) {
+  ASSIGN_OR_RETURN(const bool encrypts, configuration->Get(keys::kEncryption));
+  if (!encrypts) return Status::Ok();
+  ASSIGN_OR_RETURN(const std::string authorities, TlsAuthorities(*configuration));
+  configuration->Set(keys::kTlsAuthority.name, authorities);
+  return Status::Ok();
 }
 
 // The driver works in a folder that goes with it, so a page saved there would be lost.
@@ -252,6 +279,7 @@ Status JobClient::Stage(const JobSubmission& submission, const std::string& dire
     ASSIGN_OR_RETURN(resources[name], staging_.PutArchive(directory, name, path));
   }
   Configuration configuration = ForTheDriver(submission.configuration);
+  RETURN_IF_ERROR(AddTlsAuthorities(&configuration));
   ListCacheFiles(resources, submission, &configuration);
   ASSIGN_OR_RETURN(resources[own_job_xml ? kMovedJobConfiguration : kJobConfiguration],
                    staging_.PutBytes(directory, kJobConfiguration, configuration.ToXml()));
@@ -310,8 +338,9 @@ StatusOr<ProgramNews> JobClient::CallFollow(const ApplicationReport& report, int
   request.set_seen(seen);
   request.set_output_from(output_from);
   proto::FollowResponseProto response;
-  RETURN_IF_ERROR(rpc_.Call({report.host, static_cast<uint16_t>(report.rpc_port)}, {.user = user()},
-                            kJobProtocolName, "follow", request, &response));
+  RETURN_IF_ERROR(rpc_.Call({report.host, static_cast<uint16_t>(report.rpc_port)},
+                            IdentityAtDriver(report, user()), kJobProtocolName, "follow", request,
+                            &response));
   return FromProto(response);
 }
 
@@ -340,8 +369,9 @@ bool JobClient::FollowDriver(const ApplicationReport& report, const FollowSinks&
     if (news->status.state <= ProgramState::kRunning || !news->output.empty()) continue;
     const proto::AcknowledgeRequestProto request;
     proto::AcknowledgeResponseProto response;
-    IgnoreError(rpc_.Call({report.host, static_cast<uint16_t>(report.rpc_port)}, {.user = user()},
-                          kJobProtocolName, "acknowledge", request, &response),
+    IgnoreError(rpc_.Call({report.host, static_cast<uint16_t>(report.rpc_port)},
+                          IdentityAtDriver(report, user()), kJobProtocolName, "acknowledge",
+                          request, &response),
                 "the driver only waits for it a little");
     return true;
   }
@@ -362,6 +392,7 @@ StatusOr<ProgramReport> JobClient::Follow(const yarnlite::ApplicationId& id,
       CleanStaging(report, last);
       return final_report;
     }
+    RETURN_IF_ERROR(CheckMayFollow(report, user()));
     if (!HasDriver(report)) {
       if (sinks.waiting) sinks.waiting(report);
       continue;
@@ -437,6 +468,7 @@ StatusOr<ProgramReport> JobClient::StoredReport(const yarnlite::ApplicationId& i
 
 StatusOr<ProgramReport> JobClient::GetReport(const yarnlite::ApplicationId& id) {
   ASSIGN_OR_RETURN(const ApplicationReport report, yarn_->GetReport(id));
+  RETURN_IF_ERROR(CheckMayFollow(report, user()));
   if (HasDriver(report)) {
     if (auto news = CallFollow(report, 0, 0); news.ok()) {
       return ProgramReport{std::move(news->status), std::move(news->output)};
@@ -455,12 +487,15 @@ StatusOr<ProgramReport> JobClient::GetReport(const yarnlite::ApplicationId& id) 
 Status JobClient::Kill(const yarnlite::ApplicationId& id, const std::string& reason) {
   ASSIGN_OR_RETURN(const ApplicationReport report, yarn_->GetReport(id));
   if (yarnlite::IsFinal(report.state)) return Status::Ok();
-  if (HasDriver(report)) {
+  // In secure mode, only the owner's kill is left to the driver. The ResourceManager audits the others.
+  const bool is_audited = !report.client_token.kind.empty() && report.user != user();
+  if (HasDriver(report) && !is_audited) {
     proto::KillRequestProto request;
     request.set_reason(reason);
     proto::KillResponseProto response;
-    const Status asked = rpc_.Call({report.host, static_cast<uint16_t>(report.rpc_port)},
-                                   {.user = user()}, kJobProtocolName, "kill", request, &response);
+    const Status asked =
+        rpc_.Call({report.host, static_cast<uint16_t>(report.rpc_port)},
+                  IdentityAtDriver(report, user()), kJobProtocolName, "kill", request, &response);
     if (asked.code() == Code::kPermissionDenied) return asked;
     const TimePoint deadline = Clock::Real()->Now() + kKillPatience;
     while (asked.ok() && Clock::Real()->Now() < deadline) {

@@ -13,7 +13,9 @@
 #include "common/base/clock.h"
 #include "common/base/path.h"
 #include "common/base/random.h"
+#include "common/base/text.h"
 #include "common/config/mapred_keys.h"
+#include "common/config/security_keys.h"
 #include "common/process/child_process.h"
 #include "mapreduce/engine/plan/code_registry.h"
 
@@ -21,6 +23,8 @@ namespace tusk::mapreduce {
 namespace {
 
 constexpr FsPermission kPrivateDirectory{0700};
+constexpr uint16_t kOthersMayWrite = 0022;
+constexpr uint16_t kOthersHaveAccess = 0077;
 constexpr size_t kCopyBytes = 1 << 20;
 constexpr int64_t kHourMs = 3'600'000;
 constexpr int64_t kKeptMs = 7 * 24 * kHourMs;
@@ -61,7 +65,8 @@ bool StaysAfterTheEnd(const std::string& path) {
 StatusOr<Staging> Staging::Create(const Configuration& configuration,
                                   std::shared_ptr<FileSystem> file_system) {
   ASSIGN_OR_RETURN(std::string root, configuration.Get(keys::kStagingDir));
-  return Staging(std::move(root), std::move(file_system));
+  ASSIGN_OR_RETURN(const bool secure, configuration.Get(keys::kSecureMode));
+  return Staging(std::move(root), std::move(file_system), secure);
 }
 
 std::string Staging::UserDirectory(const std::string& user) const {
@@ -83,7 +88,34 @@ Status Staging::Prepare(const std::string& directory) {
   RETURN_IF_ERROR(made.WithContext("staging directory"));
   const std::string user = UserDirectory(file_system_->user());
   RETURN_IF_ERROR(file_system_->Mkdirs(user, kPrivateDirectory).WithContext("staging directory"));
+  if (secure_) RETURN_IF_ERROR(CheckPrivate(user));
   return file_system_->Mkdirs(directory, kPrivateDirectory);
+}
+
+// The owner of the root directory is the superuser.
+Status Staging::CheckPrivate(const std::string& directory) const {
+  ASSIGN_OR_RETURN(const FileStatus top, file_system_->GetStatus("/"));
+  if (!directory.starts_with('/'))
+    return InvalidArgumentError(std::string(keys::kStagingDir.name) +
+                                " has to be an absolute path");
+  std::string path;
+  FileStatus folder;
+  // From the top down, so that nobody can exchange what has been checked.
+  for (const std::string& name : SplitNonEmpty(directory, '/')) {
+    path += "/" + name;
+    ASSIGN_OR_RETURN(folder, file_system_->GetStatus(path));
+    if (folder.owner != top.owner && folder.owner != file_system_->user()) {
+      return PermissionDeniedError(
+          path + " belongs to " + folder.owner +
+          ", who could replace your job's files: ask an administrator to make it again");
+    }
+    if ((folder.permission.bits & kOthersMayWrite) != 0 && !folder.permission.sticky()) {
+      return PermissionDeniedError("other users could replace your job's files below " + path +
+                                   ": have " + folder.owner + " run `hdfs dfs -chmod +t` on it");
+    }
+  }
+  if ((folder.permission.bits & kOthersHaveAccess) == 0) return Status::Ok();
+  return PermissionDeniedError(path + " is open to other users: run `hdfs dfs -chmod 700` on it");
 }
 
 StatusOr<yarnlite::LocalResource> Staging::Describe(const std::string& path) const {

@@ -44,7 +44,8 @@ class Staging {
                                    const yarnlite::ApplicationId& id) const;
 
   // Makes the user's folders, where they are missing. What is missing above them is made for all
-  // users (1777): the first one to run a job must not lock the others out.
+  // users (1777): the first one to run a job must not lock the others out. In secure mode it
+  // refuses folders in which another user could replace the job's files.
   Status Prepare(const std::string& directory);
 
   // The file under its content's hash; uploads it unless it is there already, whole. Its access
@@ -88,8 +89,10 @@ class Staging {
   Status RemoveOutput(const std::string& directory);
 
  private:
-  Staging(std::string root, std::shared_ptr<FileSystem> file_system)
-      : root_(std::move(root)), file_system_(std::move(file_system)) {}
+  Staging(std::string root, std::shared_ptr<FileSystem> file_system, bool secure)
+      : root_(std::move(root)), file_system_(std::move(file_system)), secure_(secure) {}
+
+  Status CheckPrivate(const std::string& directory) const;
 
   std::string UserDirectory(const std::string& user) const;
   StatusOr<yarnlite::LocalResource> Describe(const std::string& path) const;
@@ -116,6 +119,7 @@ class Staging {
 
   std::string root_;
   std::shared_ptr<FileSystem> file_system_;
+  bool secure_;
 };
 
 }  // namespace tusk::mapreduce

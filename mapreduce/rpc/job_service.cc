@@ -40,7 +40,9 @@ RpcProtocol JobService::Protocol() {
   protocol.Register<proto::KillRequestProto, proto::KillResponseProto>(
       "kill", [this](RpcCall& call, const proto::KillRequestProto& in, proto::KillResponseProto*) {
         const std::string& user = call.user().name;
-        if (user != options_.owner && user != options_.superuser) {
+        // The ResourceManager gives a token only to the owner and the administrators.
+        const bool has_token = call.user().method == AuthMethod::kServiceToken;
+        if (!has_token && user != options_.owner && user != options_.superuser) {
           return PermissionDeniedError("User " + user + " cannot kill the job of " + options_.owner,
                                        Reason::kAccessControl);
         }
@@ -53,6 +55,7 @@ RpcProtocol JobService::Protocol() {
         acknowledged_();
         return Status::Ok();
       });
+  protocol.Allow(Access::kSigned, {"follow", "kill", "acknowledge"});
   return protocol;
 }
 

@@ -40,6 +40,7 @@ tusk_library(
        client
        common_grpc
        common_http
+       common_login
        common_pages
        common_rpc
        common_config

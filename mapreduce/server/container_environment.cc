@@ -17,6 +17,7 @@
 #include "common/security/credentials.h"
 #include "common/security/user.h"
 #include "mapreduce/client/container_launch.h"
+#include "yarnlite/client/master_credentials.h"
 
 namespace tusk::mapreduce {
 namespace {
@@ -84,6 +85,8 @@ StatusOr<ContainerEnvironment> ContainerEnvironment::Read() {
     return FailedPreconditionError("the container's credentials hold no application secret");
   }
   out.secret = secret->second;
+  out.attempt_key = yarnlite::AttemptKeyOf(credentials);
+  out.job_tokens = yarnlite::TokensForContainers(credentials);
   const bool moved = out.resources.contains(kMovedJobConfiguration);
   RETURN_IF_ERROR(out.configuration.AddFile(moved ? kMovedJobConfiguration : kJobConfiguration));
   client::WaitForNameNodeRestarts(&out.configuration);

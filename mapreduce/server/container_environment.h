@@ -21,6 +21,9 @@ struct ContainerEnvironment {
   std::string log_directory;
   std::string user;
   std::string secret;  // the application's
+  // In secure mode a driver has these (yarnlite/client/master_credentials.h).
+  std::string attempt_key;
+  std::map<std::string, Token> job_tokens;
   std::string job_name;
   std::string staging;        // the application's directory in the DFS
   int file_service_port = 0;  // of the node's local file service; 0: it has none

@@ -13,6 +13,7 @@
 #include "common/concurrent/start_thread.h"
 #include "common/config/mapred_keys.h"
 #include "common/config/yarn_keys.h"
+#include "common/rpc/encryption.h"
 #include "common/security/user.h"
 #include "mapreduce/client/container_launch.h"
 #include "mapreduce/python/settings.h"
@@ -20,6 +21,7 @@
 #include "mapreduce/server/link/task_link.h"
 #include "mapreduce/server/session_folder.h"
 #include "yarnlite/api/text_limits.h"
+#include "yarnlite/client/master_credentials.h"
 
 namespace tusk::mapreduce {
 namespace {
@@ -59,6 +61,8 @@ DriverProcess::DriverProcess(ContainerEnvironment environment, int argc, char** 
     : environment_(std::move(environment)), args_(Arguments(argc, argv)) {}
 
 Status DriverProcess::Start() {
+  RETURN_IF_ERROR(
+      SetUpJobEncryption(environment_.configuration, environment_.secret, environment_.host));
   ASSIGN_OR_RETURN(file_system_, FileSystem::Connect(environment_.configuration));
   ASSIGN_OR_RETURN(Staging staging, Staging::Create(environment_.configuration, file_system_));
   staging_ = std::make_unique<Staging>(std::move(staging));
@@ -108,6 +112,8 @@ Status DriverProcess::StartServers() {
   RpcServerOptions rpc;
   rpc.host = environment_.host;
   rpc.io_threads = 1;
+  if (!environment_.attempt_key.empty())
+    yarnlite::RequireClientTokens(environment_.attempt_key, &rpc);
   rpc_server_ = std::make_unique<RpcServer>(rpc, groups_.get(), &threads_);
   rpc_server_->Add(job_service_->Protocol());
   return rpc_server_->Start();
@@ -210,6 +216,7 @@ Status DriverProcess::StartRunners() {
   options.launch.args = args_;
   options.launch.user = environment_.user;
   options.launch.secret = environment_.secret;
+  options.launch.tokens = environment_.job_tokens;
   options.launch.resources = environment_.resources;
   options.launch.environment[kStagingVariable] = environment_.staging;
   options.launch.environment[kJobNameVariable] = environment_.job_name;

@@ -18,6 +18,7 @@
 #include "common/concurrent/thread_pool.h"
 #include "common/config/disk_keys.h"
 #include "common/io/process_disk.h"
+#include "common/rpc/encryption.h"
 #include "mapreduce/client/container_launch.h"
 #include "mapreduce/engine/runner/task_runner.h"
 #include "mapreduce/engine/shuffle/partition_server.h"
@@ -185,6 +186,8 @@ RunnerHello RunnerProcess::Hello() const {
 }
 
 Status RunnerProcess::Start() {
+  RETURN_IF_ERROR(
+      SetUpJobEncryption(environment_.configuration, environment_.secret, environment_.host));
   RETURN_IF_ERROR(ReadSizes());
   ASSIGN_OR_RETURN(const std::string disk, environment_.configuration.Get(keys::kDisk));
   RETURN_IF_ERROR(

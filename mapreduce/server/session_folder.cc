@@ -9,6 +9,7 @@
 #include "common/net/socket.h"
 #include "common/security/credentials.h"
 #include "mapreduce/client/job_client.h"
+#include "yarnlite/client/master_credentials.h"
 
 namespace tusk::mapreduce {
 namespace {
@@ -118,6 +119,12 @@ StatusOr<ContainerEnvironment> SubmitUnmanaged(const SessionFolder& session) {
     return FailedPreconditionError(id.ToString() + " was refused: " + report.diagnostics);
   }
   RETURN_IF_ERROR(WriteSessionCredentials(session.path, launch));
+  const bool is_secure = !report.client_token.kind.empty();
+  if (is_secure) {
+    ASSIGN_OR_RETURN(const Credentials credentials, client->yarn().GetMasterCredentials(id));
+    environment.attempt_key = yarnlite::AttemptKeyOf(credentials);
+    environment.job_tokens = yarnlite::TokensForContainers(credentials);
+  }
   environment.unmanaged_token = report.amrm_token;
   environment.container.attempt = {id, 1};
   environment.log_directory = session.path;

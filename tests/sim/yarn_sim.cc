@@ -376,7 +376,7 @@ class YarnSim final : public NodeLink {
   void Submit() {
     Daemon* daemon = AnyActive();
     if (daemon == nullptr) return;
-    const ApplicationId id = daemon->core.NewApplication();
+    const ApplicationId id = daemon->core.NewApplication({});
     const Status status = daemon->core.Submit(
         {.name = "user" + std::to_string(random_.Below(3))},
         {.id = id, .master = {.commands = {"run"}}, .master_resource = {256, 1}});

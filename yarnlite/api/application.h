@@ -87,7 +87,8 @@ struct ApplicationReport {
   Resource used;
   int64_t memory_seconds = 0;
   int64_t vcore_seconds = 0;
-  Token amrm_token;  // only for the owner of an unmanaged application whose attempt was made
+  Token amrm_token;    // only for the owner of an unmanaged application whose attempt was made
+  Token client_token;  // In secure mode it admits owner and administrators to a Tusk driver's port.
 
   bool operator==(const ApplicationReport&) const = default;
 };

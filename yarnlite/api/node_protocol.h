@@ -40,6 +40,7 @@ struct NodeRegistration {
   int64_t resource_manager = 0;             // the one that granted `containers`; 0: none yet
   std::vector<ContainerStatus> containers;  // running, and completed ones not yet forgotten
   std::vector<ApplicationId> applications;  // all that have containers or files on the node
+  bool secure = false;
 };
 
 struct NodeHeartbeat {
@@ -61,6 +62,7 @@ struct NodeMessage {
 
 struct NodeAccepted {
   int64_t resource_manager = 0;  // constant for the life of its log; stands in container tokens
+  // In secure mode their bytes are empty, because both sides derive the keys.
   MasterKey container_key;
   MasterKey nm_token_key;
   Duration heartbeat_interval{0};

@@ -1,6 +1,6 @@
 tusk_library(
   yarnlite_client
-  SRCS app_master_client.cc ask_table.cc client_address.cc node_manager_client.cc queue_admin.cc resource_manager_proxy.cc
+  SRCS app_master_client.cc ask_table.cc client_address.cc master_credentials.cc node_manager_client.cc queue_admin.cc resource_manager_proxy.cc
        yarn_client.cc
   DEPS yarnlite_wire yarnlite_api common_login common_rpc common_config common_security proto_hadoop_yarn)
 tusk_test(yarnlite_client_test SRCS app_master_client_test.cc ask_table_test.cc resource_manager_proxy_test.cc

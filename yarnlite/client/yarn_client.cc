@@ -49,6 +49,14 @@ class RpcYarnClient final : public YarnClient {
     return FromProto(out.application_report());
   }
 
+  StatusOr<Credentials> GetMasterCredentials(const ApplicationId& id) override {
+    MasterCredentialsRequestProto in;
+    ToProto(id, in.mutable_application_id());
+    MasterCredentialsResponseProto out;
+    RETURN_IF_ERROR(Call("tuskGetMasterCredentials", in, &out));
+    return ParseCredentials(out.credentials());
+  }
+
   Status Kill(const ApplicationId& id, const std::string& diagnostics) override {
     KillApplicationRequestProto in;
     ToProto(id, in.mutable_application_id());

@@ -13,6 +13,7 @@
 
 #include "common/base/clock.h"
 #include "common/base/status.h"
+#include "common/security/credentials.h"
 #include "yarnlite/api/application.h"
 #include "yarnlite/api/queue.h"
 #include "yarnlite/client/resource_manager_proxy.h"
@@ -57,6 +58,9 @@ class YarnClient {
   // For applications of type TUSK the ResourceManager holds the answer for up to a second while
   // this client already has that very report: call it in a loop without pauses.
   virtual StatusOr<ApplicationReport> GetReport(const ApplicationId& id) = 0;
+
+  // In secure mode, for an unmanaged master: what it would have found in a container.
+  virtual StatusOr<Credentials> GetMasterCredentials(const ApplicationId& id) = 0;
 
   // Returns when the application has ended (also when it had ended before).
   virtual Status Kill(const ApplicationId& id, const std::string& diagnostics) = 0;

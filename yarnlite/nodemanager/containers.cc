@@ -149,8 +149,8 @@ StatusOr<int> NodeManager::Launch(Record* copy) {
     it->second.work_dir = copy->work_dir;
     it->second.log_dir = copy->log_dir;
   }
-  ASSIGN_OR_RETURN(copy->files,
-                   localizer_->Localize(application, user, copy->context.local_resources));
+  ASSIGN_OR_RETURN(copy->files, localizer_->Localize(application, {user, copy->context.tokens},
+                                                     copy->context.local_resources));
 
   LaunchScriptInput input;
   input.id = id;

@@ -211,11 +211,11 @@ void Localizer::RemoveLeftovers(const std::set<ApplicationId>& applications, Exe
 }
 
 StatusOr<std::vector<LocalizedFile>> Localizer::Localize(
-    const ApplicationId& application, const std::string& user,
+    const ApplicationId& application, const Requester& requester,
     const std::map<std::string, LocalResource>& resources) {
   std::vector<LocalizedFile> files;
   for (const auto& [name, resource] : resources) {
-    auto entry = Obtain(application, user, resource);
+    auto entry = Obtain(application, requester, resource);
     if (!entry.ok()) return entry.status();
     const std::string path = (*entry)->path;
     if (LocalName(name) == "*" && IsDirectory(path)) {
@@ -231,8 +231,9 @@ StatusOr<std::vector<LocalizedFile>> Localizer::Localize(
 }
 
 StatusOr<std::shared_ptr<Localizer::Entry>> Localizer::Obtain(const ApplicationId& application,
-                                                              const std::string& user,
+                                                              const Requester& requester,
                                                               const LocalResource& resource) {
+  const std::string& user = requester.user;
   using Visibility = LocalResource::Visibility;
   const bool of_application = resource.visibility == Visibility::kApplication;
   std::string below;  // the local directory
@@ -267,7 +268,7 @@ StatusOr<std::shared_ptr<Localizer::Entry>> Localizer::Obtain(const ApplicationI
     entry->of_application = of_application;
     entries_[key] = entry;
   }
-  const Status fetched = FetchInto(entry.get(), user, resource);
+  const Status fetched = FetchInto(entry.get(), requester, resource);
   const int64_t bytes = fetched.ok() ? BytesBelow(entry->path) : 0;
   if (!fetched.ok() && !entry->directory.empty()) {
     std::error_code ignored;
@@ -286,14 +287,16 @@ StatusOr<std::shared_ptr<Localizer::Entry>> Localizer::Obtain(const ApplicationI
   return entry;
 }
 
-Status Localizer::FetchInto(Entry* entry, const std::string& user, const LocalResource& resource) {
+Status Localizer::FetchInto(Entry* entry, const Requester& requester,
+                            const LocalResource& resource) {
+  const std::string& user = requester.user;
   // A file of this machine would be read with our rights: the cluster's secret, for instance.
   if (job_user_.is_separate() && !resource.uri.starts_with("hdfs://")) {
     return PermissionDeniedError("local resource " + resource.uri +
                                  " is refused where jobs have a user of their own: put it into the "
                                  "DFS and name it by hdfs://");
   }
-  const auto info = source_->Stat(resource.uri, user);
+  const auto info = source_->Stat(resource.uri, requester);
   if (!info.ok()) return info.status();
   if (info->modified_ms != resource.timestamp_ms) {
     return FailedPreconditionError(
@@ -314,7 +317,7 @@ Status Localizer::FetchInto(Entry* entry, const std::string& user, const LocalRe
   if (job_user_.is_separate() && ::chmod(entry->directory.c_str(), 0700) != 0) {
     return ErrnoError("chmod " + entry->directory, errno);
   }
-  RETURN_IF_ERROR(source_->Fetch(resource.uri, user, entry->path));
+  RETURN_IF_ERROR(source_->Fetch(resource.uri, requester, entry->path));
   if (IsDirectory(entry->path)) {
     OpenToOwner(entry->path);
   } else if (resource.type != LocalResource::Type::kFile) {

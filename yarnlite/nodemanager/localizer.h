@@ -33,6 +33,12 @@
 
 namespace tusk::yarnlite {
 
+// For whom resources are fetched.
+struct Requester {
+  std::string user;
+  std::string tokens;  // the container's credentials image
+};
+
 // Where resources come from: the DFS, in a daemon.
 class ResourceSource {
  public:
@@ -43,9 +49,9 @@ class ResourceSource {
     int64_t modified_ms = 0;
     bool is_directory = false;
   };
-  virtual StatusOr<Info> Stat(const std::string& uri, const std::string& user) = 0;
+  virtual StatusOr<Info> Stat(const std::string& uri, const Requester& requester) = 0;
   // A directory is copied with all that lies below it.
-  virtual Status Fetch(const std::string& uri, const std::string& user,
+  virtual Status Fetch(const std::string& uri, const Requester& requester,
                        const std::string& to_file) = 0;
 };
 
@@ -82,7 +88,7 @@ class Localizer {
   // was 2)" when the file is not the one that was submitted. A directory whose name is like
   // "libjars/*" gives each of its files under the file's own name.
   StatusOr<std::vector<LocalizedFile>> Localize(
-      const ApplicationId& application, const std::string& user,
+      const ApplicationId& application, const Requester& requester,
       const std::map<std::string, LocalResource>& resources) EXCLUDES(mu_);
 
   // Forgets the application's own files; its directory is the caller's to remove.
@@ -98,9 +104,10 @@ class Localizer {
  private:
   struct Entry;
 
-  StatusOr<std::shared_ptr<Entry>> Obtain(const ApplicationId& application, const std::string& user,
-                                          const LocalResource& resource) EXCLUDES(mu_);
-  Status FetchInto(Entry* entry, const std::string& user, const LocalResource& resource);
+  StatusOr<std::shared_ptr<Entry>> Obtain(const ApplicationId& application,
+                                          const Requester& requester, const LocalResource& resource)
+      EXCLUDES(mu_);
+  Status FetchInto(Entry* entry, const Requester& requester, const LocalResource& resource);
   void Evict() EXCLUDES(mu_);
 
   // Constant after construction.

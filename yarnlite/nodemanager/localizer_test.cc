@@ -25,14 +25,14 @@ using testing::HasSubstr;
 
 class FakeSource final : public ResourceSource {
  public:
-  StatusOr<Info> Stat(const std::string& uri, const std::string&) override {
+  StatusOr<Info> Stat(const std::string& uri, const Requester&) override {
     const auto it = files.find(uri);
     if (it == files.end()) {
       return NotFoundError("File does not exist: " + uri, Reason::kFileNotFound);
     }
     return Info{static_cast<int64_t>(it->second.size()), modified_ms};
   }
-  Status Fetch(const std::string& uri, const std::string&, const std::string& to) override {
+  Status Fetch(const std::string& uri, const Requester&, const std::string& to) override {
     ++fetches;
     if (gate != nullptr) gate->Wait();
     std::ofstream(to, std::ios::binary) << files.at(uri);
@@ -83,7 +83,7 @@ class LocalizerTest : public testing::Test {
   }
   StatusOr<std::vector<LocalizedFile>> Get(const ApplicationId& application,
                                            const LocalResource& resource) {
-    return localizer_.Localize(application, "alice", {{"job", resource}});
+    return localizer_.Localize(application, {"alice"}, {{"job", resource}});
   }
   static std::string Content(const std::string& path) {
     std::ostringstream text;
@@ -222,7 +222,7 @@ TEST_F(LocalizerTest, ABrokenLocalDirectoryIsPassedOver) {
   std::ofstream(dir_.File("broken")) << "no directory";
   Localizer localizer({dir_.File("broken"), dir_.path()}, 1 << 20, &clock_, &source_);
   ASSERT_OK_AND_ASSIGN(const auto files,
-                       localizer.Localize(one_, "alice", {{"job", Resource("hdfs://n/job", 7)}}));
+                       localizer.Localize(one_, {"alice"}, {{"job", Resource("hdfs://n/job", 7)}}));
   EXPECT_EQ(Content(files[0].path), "content");
 }
 
@@ -244,13 +244,13 @@ TEST_F(LocalizerTest, AfterARestartOnlyTheFilesOfRecoveredContainersStay) {
   Localizer later({dir_.path()}, /*cache_target_bytes=*/0, &clock_, &source_);
   const auto pins = later.Recover(one_, "alice", {*used[0].pin});
   later.RemoveLeftovers({one_}, &background);
-  ASSERT_OK_AND_ASSIGN(const auto fresh, later.Localize(one_, "alice", {{"job", shared}}));
+  ASSERT_OK_AND_ASSIGN(const auto fresh, later.Localize(one_, {"alice"}, {{"job", shared}}));
   background.RunAll();
   EXPECT_EQ(Content(fresh[0].path), "content");
   EXPECT_EQ(Content(used[0].path), "content");
   EXPECT_FALSE(std::filesystem::exists(foreign[0].path));
   EXPECT_FALSE(std::filesystem::exists(idle[0].path));
-  ASSERT_OK(later.Localize(one_, "alice", {{"job", Resource("hdfs://n/job", 7)}}));
+  ASSERT_OK(later.Localize(one_, {"alice"}, {{"job", Resource("hdfs://n/job", 7)}}));
   EXPECT_EQ(later.stats().hits, 1);
 }
 

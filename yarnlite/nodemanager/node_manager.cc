@@ -94,6 +94,8 @@ NodeManager::NodeManager(NodeManagerOptions options, const Clock* clock, Executo
       files_(files),
       shuffle_(shuffle),
       store_(store),
+      nm_secrets_(options_.derive_keys, kNmTokenKind, clock),
+      container_secrets_(options_.derive_keys, kContainerTokenKind, clock),
       incarnation_(static_cast<int64_t>(SecureRandomSeed() >> 1)) {}
 
 void NodeManager::Attach(ContainerRunner* runner, NodeReporter* reporter) {
@@ -159,7 +161,7 @@ Status NodeManager::CheckStart(const ApplicationAttemptId& caller,
 
 Status NodeManager::Start(const ApplicationAttemptId& caller, const Token& container_token,
                           const ContainerLaunchContext& context, ContainerId* id) {
-  if (!container_secrets_.Current()) {
+  if (!WaitUntilAccepted(Duration(0))) {
     return UnavailableError(
         "Rejecting new containers as NodeManager has not yet connected with ResourceManager",
         Reason::kNmNotYetReady);
@@ -246,6 +248,7 @@ NodeRegistration NodeManager::Registration() const {
   registration.http_port = options_.http_port;
   registration.capability = options_.capability;
   registration.version = options_.version;
+  registration.secure = options_.derive_keys != nullptr;
   size_t diagnostics = 0;
   MutexLock lock(mu_);
   registration.incarnation = incarnation_;
@@ -268,7 +271,7 @@ void NodeManager::Accepted(const NodeAccepted& accepted) {
     // Under the lock, so that a container which the new keys admit is not taken for an old one.
     container_secrets_.Add(accepted.container_key);
     nm_secrets_.Add(accepted.nm_token_key);
-    has_keys_.NotifyAll();
+    accepted_.NotifyAll();
     if (resource_manager_ == accepted.resource_manager) return;
     resource_manager_ = accepted.resource_manager;
     for (auto& [id, record] : containers_) {
@@ -287,11 +290,12 @@ void NodeManager::Accepted(const NodeAccepted& accepted) {
   for (const ApplicationId& application : foreign) EndApplication(application);
 }
 
-void NodeManager::WaitForKeys(Duration limit) const {
+bool NodeManager::WaitUntilAccepted(Duration limit) const {
   MutexLock lock(mu_);
-  while (!nm_secrets_.Current()) {
-    if (!has_keys_.WaitFor(mu_, limit)) return;
+  while (resource_manager_ == 0) {
+    if (!accepted_.WaitFor(mu_, limit)) return false;
   }
+  return true;
 }
 
 void NodeManager::Obey(const NodeCommand& command) {

@@ -62,7 +62,8 @@ struct NodeManagerOptions {
   std::string cgroup_error;  // why the configured subtree is not used
   // How long containers run on without a NodeManager. With 0 nothing is recovered.
   Duration restart_grace{0};
-  std::string boot_id;  // changes when the machine reboots
+  std::string boot_id;        // changes when the machine reboots
+  KeyDerivation derive_keys;  // Set in secure mode. Otherwise the ResourceManager sends the keys.
 };
 
 // Hears what the ResourceManager should know. Called without locks; may drop it when there is no
@@ -110,8 +111,8 @@ class NodeManager {
   // Kills all and waits until they have ended, at most `limit`.
   void Stop(Duration limit) EXCLUDES(mu_);
 
-  // Returns at once, unless no ResourceManager has ever accepted this node.
-  void WaitForKeys(Duration limit) const EXCLUDES(mu_);
+  // Returns true at once, unless no ResourceManager has ever accepted this node.
+  bool WaitUntilAccepted(Duration limit) const EXCLUDES(mu_);
   const TokenSecrets& nm_secrets() const { return nm_secrets_; }
   const NodeManagerOptions& options() const { return options_; }
   int running() const EXCLUDES(mu_);
@@ -189,7 +190,7 @@ class NodeManager {
 
   mutable Mutex mu_;
   CondVar all_done_;
-  mutable CondVar has_keys_;
+  mutable CondVar accepted_;
   int64_t incarnation_ GUARDED_BY(mu_);
   bool node_saved_ GUARDED_BY(mu_) = false;
   int64_t resource_manager_ GUARDED_BY(mu_) = 0;

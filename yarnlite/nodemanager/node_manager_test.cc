@@ -31,10 +31,10 @@ constexpr int64_t kResourceManager = 1'600'000'000'000;
 
 class NoSource final : public ResourceSource {
  public:
-  StatusOr<Info> Stat(const std::string& uri, const std::string&) override {
+  StatusOr<Info> Stat(const std::string& uri, const Requester&) override {
     return NotFoundError("File does not exist: " + uri);
   }
-  Status Fetch(const std::string&, const std::string&, const std::string&) override {
+  Status Fetch(const std::string&, const Requester&, const std::string&) override {
     return InternalError("not reached");
   }
 };

@@ -137,7 +137,7 @@ std::string Hash(std::string_view secret, std::string_view text) {
 
 void ShuffleHandler::AddTo(HttpServer* server) {
   // Java reducers may stall in the middle of an answer. They shall not hold the other jobs' threads.
-  server->RouteRelay("GET", "/mapOutput", Access::kSigned,
+  server->RouteRelay("GET", kMapOutputPath, Access::kSigned,
                      [this](HttpRequest& request) { return Serve(request); });
 }
 

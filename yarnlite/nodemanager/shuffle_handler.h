@@ -24,6 +24,7 @@
 namespace tusk::yarnlite {
 
 inline constexpr const char* kShuffleServiceName = "mapreduce_shuffle";
+inline constexpr const char* kMapOutputPath = "/mapOutput";
 
 class ShuffleHandler {
  public:

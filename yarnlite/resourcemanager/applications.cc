@@ -96,6 +96,13 @@ ApplicationReport MakeReport(const Application& application, int64_t now_ms) {
   return report;
 }
 
+void HideDetails(ApplicationReport* report) {
+  report->diagnostics.clear();
+  report->host = "N/A";
+  report->rpc_port = -1;
+  report->original_tracking_url = "N/A";
+}
+
 AttemptReport MakeReport(const Attempt& attempt) {
   AttemptReport report;
   report.id = attempt.id;

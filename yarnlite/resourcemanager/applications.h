@@ -91,6 +91,8 @@ int CountedFailures(const Application& application, int64_t now_ms);
 
 // What a submitter sees, at `now_ms`. Why it waits and where its page is are the caller's to add.
 ApplicationReport MakeReport(const Application& application, int64_t now_ms);
+// Leaves what every user of a secure cluster may see.
+void HideDetails(ApplicationReport* report);
 AttemptReport MakeReport(const Attempt& attempt);
 ContainerReport MakeReport(const ContainerId& id, const LiveContainer& container);
 

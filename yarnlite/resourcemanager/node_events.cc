@@ -31,6 +31,11 @@ void ResourceManager::RegisterNode(const NodeRegistration& registration, const s
                               capability.ToString() + ": host, port and resources are needed"));
     return;
   }
+  if (registration.secure != options_.is_secure()) {
+    return done(FailedPreconditionError(
+        "only one of the NodeManager " + id.ToString() +
+        " and the ResourceManager is in secure mode: give both the same tusk.security.enabled"));
+  }
   bool known = false;
   {
     MutexLock lock(mu_);
@@ -189,7 +194,7 @@ void ResourceManager::TellMastersLocked(const Node& node, bool back) {
 
 Status ResourceManager::DrainHost(const User& user, const std::string& host, int64_t until_ms) {
   RETURN_IF_ERROR(CheckLength("the host's name", host, kMaxNameBytes));
-  if (user.name != options_.superuser) {
+  if (!IsAdministrator(user)) {
     return PermissionDeniedError(
         "User " + user.name + " may not drain a node: ask " + options_.superuser,
         Reason::kAccessControl);

@@ -45,11 +45,26 @@ Status ResourceManager::AdmitLocked(const User& user, ApplicationSubmission* sub
   return Status::Ok();
 }
 
+bool ResourceManager::IsAdministrator(const User& user) const {
+  return options_.is_secure() ? options_.is_administrator(user) : user.name == options_.superuser;
+}
+
+bool ResourceManager::MayView(const User& user, const std::string& owner) const {
+  return !options_.is_secure() || user.name == owner || IsAdministrator(user);
+}
+
+bool ResourceManager::MayAdminister(const User& user, const QueueSettings& queue) const {
+  AccessList administrators = queue.administrators;
+  // The capacity-scheduler.xml that comes with Hadoop has "*" here.
+  if (options_.is_secure()) administrators.everybody = false;
+  return IsAdministrator(user) || administrators.Allows(user);
+}
+
 Status ResourceManager::CheckMayKillLocked(const User& user, const Application& application) const {
-  if (user.name == application.user || user.name == options_.superuser) return Status::Ok();
+  if (user.name == application.user) return Status::Ok();
   const QueueConfig& config = scheduler_->Queues();
   const std::string path = config.PathOf(application.submission.queue).value_or("root");
-  if (config.queues.at(path).administrators.Allows(user)) return Status::Ok();
+  if (MayAdminister(user, config.queues.at(path))) return Status::Ok();
   return PermissionDeniedError("User " + user.name + " cannot perform operation MODIFY_APP on " +
                                    application.id().ToString(),
                                Reason::kAccessControl);
@@ -59,8 +74,7 @@ std::vector<QueueAccess> ResourceManager::QueueAccessOf(const User& user) const 
   MutexLock lock(mu_);
   std::vector<QueueAccess> access;
   for (const auto& [path, queue] : scheduler_->Queues().queues) {
-    access.push_back({QueueNameOf(path), queue.MaySubmit(user),
-                      user.name == options_.superuser || queue.administrators.Allows(user)});
+    access.push_back({QueueNameOf(path), queue.MaySubmit(user), MayAdminister(user, queue)});
   }
   return access;
 }

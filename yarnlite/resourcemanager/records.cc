@@ -22,6 +22,7 @@ constexpr const char* kApplicationKey = "application/";
 constexpr const char* kLaunchKey = "launch/";
 constexpr const char* kNodeKey = "node/";
 constexpr const char* kDrainKey = "drain/";
+constexpr const char* kReservedKey = "reserved/";
 
 constexpr size_t kStoredDiagnostics = 8 << 10;
 constexpr size_t kStoredAttemptDiagnostics = 1 << 10;
@@ -251,6 +252,9 @@ Status DecodeRecord(const std::string& key, const std::string& value, const Stat
     int64_t until_ms = 0;
     if (!ParseInto(value, &until_ms)) return UnreadableRecord();
     state->drains[name] = until_ms;
+  } else if (key.starts_with(kReservedKey)) {
+    ASSIGN_OR_RETURN(const ApplicationId id, ApplicationId::Parse(name));
+    state->reserved_ids[value].insert(id);
   }
   return Status::Ok();
 }
@@ -291,6 +295,10 @@ void ChangedRecords::AddHeader(const TermHeader& term) {
 void ChangedRecords::AddDrain(const std::string& host, int64_t until_ms) {
   encoded_[kDrainKey + host] =
       until_ms == 0 ? std::nullopt : std::optional(std::to_string(until_ms));
+}
+
+void ChangedRecords::AddReservation(const ApplicationId& id, std::optional<std::string> user) {
+  encoded_[kReservedKey + id.ToString()] = std::move(user);
 }
 
 StateChanges ChangedRecords::Take(const ApplicationTable& applications, const NodeTable& nodes) {

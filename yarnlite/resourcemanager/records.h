@@ -29,11 +29,15 @@ struct StoredApplication {
   Status damage;            // If not ok, only the id is certain to be there.
 };
 
+// By user: the application ids that were given out in secure mode, and not yet submitted.
+using ReservedIds = std::map<std::string, std::set<ApplicationId>>;
+
 struct StoredState {
   TermHeader term;                              // the one that begins now
   std::vector<StoredApplication> applications;  // in the order of their submission
   std::vector<Node> nodes;
   std::map<std::string, int64_t> drains;  // by host: until when, in ms
+  ReservedIds reserved_ids;
 };
 
 // Fails only for an unreadable header. Unknown keys and unreadable nodes are left out.
@@ -51,6 +55,8 @@ class ChangedRecords {
   void AddHeader(const TermHeader& term);
   // 0 removes the record.
   void AddDrain(const std::string& host, int64_t until_ms);
+  // Without a user it removes the record.
+  void AddReservation(const ApplicationId& id, std::optional<std::string> user);
 
   bool empty() const { return applications_.empty() && nodes_.empty() && encoded_.empty(); }
   // Encodes them as they are now, and begins anew.

@@ -31,6 +31,7 @@ void ResourceManager::BeginTerm(StoredState state, std::unique_ptr<Scheduler> sc
     containers_.SetTerm(term_, scheduler_.get());
     outbox_.SetLog(std::move(log));
     last_application_ = 0;
+    reserved_ids_ = std::move(state.reserved_ids);
     outbox_.changed().AddHeader(term_);
     outbox_.AwaitChanges();
     // A node's size counts at once, so that no ask is refused as too large. Its room is not known yet.
@@ -113,6 +114,7 @@ void ResourceManager::EndTerm() {
     applications_ = ApplicationTable(options_.max_completed);
     nodes_ = {};
     drains_.clear();
+    reserved_ids_.clear();
     due_ = {};
   }
   Drain();

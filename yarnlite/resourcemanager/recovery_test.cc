@@ -114,7 +114,7 @@ TEST_F(RecoveryTest, AMasterIsLaunchedOnlyOnceItIsDurableAndAgainIfItsNodeLacksI
 TEST_F(RecoveryTest, AnIdOfTheTermBeforeIsTakenAndNeverGivenAgain) {
   const ApplicationSubmission submission = Submission();
   Restart();
-  EXPECT_NE(rm_->NewApplication(), submission.id);
+  EXPECT_NE(rm_->NewApplication(alice_), submission.id);
   EXPECT_THAT(rm_->Report(alice_, submission.id), HasReason(Reason::kApplicationNotFound));
   EXPECT_OK(rm_->Submit(alice_, submission));
 }

@@ -13,6 +13,8 @@ namespace tusk::yarnlite {
 namespace {
 
 constexpr Resource kDefaultMaster{256, 1};
+// For each user. Beyond it the oldest is dropped, as a submitter that gives up tells nobody.
+constexpr size_t kMaxReservedIds = 1000;
 
 }  // namespace
 
@@ -21,7 +23,7 @@ ResourceManager::ResourceManager(ResourceManagerOptions options,
                                  NodeLink* link)
     : options_(std::move(options)),
       clock_(clock),
-      tokens_(options_.token_secret, options_.container_expiry, clock),
+      tokens_(options_.token_secret, options_.derive_keys, options_.container_expiry, clock),
       term_{.log_id = options_.start_ms, .start_ms = options_.start_ms},
       scheduler_(std::move(scheduler)),
       applications_(options_.max_completed),
@@ -64,9 +66,46 @@ void ResourceManager::WhenDurable(std::function<void(Status)> done) {
 
 // ---- submission
 
-ApplicationId ResourceManager::NewApplication() {
+ApplicationId ResourceManager::NewApplication(const User& user) {
   MutexLock lock(mu_);
-  return {term_.start_ms, ++last_application_};
+  const ApplicationId id{term_.start_ms, ++last_application_};
+  if (!options_.is_secure()) return id;
+  std::set<ApplicationId>& reserved = reserved_ids_[user.name];
+  reserved.insert(id);
+  if (reserved.size() > kMaxReservedIds) UnreserveLocked(user.name, *reserved.begin());
+  outbox_.changed().AddReservation(id, user.name);
+  outbox_.AwaitChanges();
+  return id;
+}
+
+void ResourceManager::UnreserveLocked(const std::string& user, ApplicationId id) {
+  std::set<ApplicationId>& reserved = reserved_ids_.at(user);
+  reserved.erase(id);
+  if (reserved.empty()) reserved_ids_.erase(user);
+  outbox_.changed().AddReservation(id, std::nullopt);
+}
+
+Status ResourceManager::CheckMaySubmit(const User& user, const ApplicationId& id) const {
+  MutexLock lock(mu_);
+  return CheckMaySubmitLocked(user, id);
+}
+
+Status ResourceManager::CheckMaySubmitLocked(const User& user, const ApplicationId& id) const {
+  // How many ids an earlier term gave out is not logged, so all of its ids count as given.
+  const bool given =
+      id.cluster_timestamp == term_.start_ms
+          ? id.id <= last_application_
+          : id.cluster_timestamp >= term_.log_id && id.cluster_timestamp < term_.start_ms;
+  if (!active_ || !given || id.id <= 0) return UnknownApplication(id);
+  if (!options_.is_secure()) return Status::Ok();
+  // Tokens, keys and logs belong to an id, so not even that of a forgotten application is used again.
+  const auto reserved = reserved_ids_.find(user.name);
+  if (reserved != reserved_ids_.end() && reserved->second.contains(id)) return Status::Ok();
+  const Application* submitted = applications_.Find(id);
+  if (submitted != nullptr && submitted->user == user.name) return Status::Ok();
+  return PermissionDeniedError(
+      id.ToString() + " is not reserved for " + user.name + ": ask for a new application id",
+      Reason::kAccessControl);
 }
 
 Resource ResourceManager::Maximum() const {
@@ -85,12 +124,7 @@ Status ResourceManager::Submit(const User& user, ApplicationSubmission submissio
   std::string launch = submission.unmanaged ? "" : EncodeLaunchRecord(submission.master);
   {
     MutexLock lock(mu_);
-    // Which ids an earlier term gave out is not logged, so all of its ids are taken.
-    const bool given =
-        id.cluster_timestamp == term_.start_ms
-            ? id.id <= last_application_
-            : id.cluster_timestamp >= term_.log_id && id.cluster_timestamp < term_.start_ms;
-    if (!active_ || !given || id.id <= 0) return UnknownApplication(id);
+    RETURN_IF_ERROR(CheckMaySubmitLocked(user, id));
     if (applications_.Find(id) != nullptr) return Status::Ok();  // a retry
     RETURN_IF_ERROR(AdmitLocked(user, &submission));
     RETURN_IF_ERROR(outbox_.CheckRoom(std::ssize(launch)));
@@ -100,6 +134,7 @@ Status ResourceManager::Submit(const User& user, ApplicationSubmission submissio
                        scheduler_->Normalize(submission.master_resource));
       outbox_.changed().AddLaunch(id, std::move(launch));
     }
+    if (options_.is_secure()) UnreserveLocked(user.name, id);
     Application application;
     application.max_attempts = submission.max_attempts > 0
                                    ? std::min(submission.max_attempts, options_.max_attempts)
@@ -153,8 +188,9 @@ ApplicationReport ResourceManager::ReportLocked(const Application& application,
             ? "N/A"
             : WebUrl(options_.history_address) + "/jobhistory/job/" + application.id().ToString();
   }
-  // The masters of Spark and MapReduce answer only the proxy.
-  if ((cut_short || !application.is_tusk()) && !options_.web_address.empty()) {
+  // The masters of Spark and MapReduce answer only the proxy, and in secure mode so do drivers.
+  const bool by_proxy = cut_short || !application.is_tusk() || options_.is_secure();
+  if (by_proxy && !options_.web_address.empty()) {
     report.tracking_url =
         WebUrl(options_.web_address) + "/proxy/" + application.id().ToString() + "/";
   }
@@ -165,6 +201,12 @@ ApplicationReport ResourceManager::ReportLocked(const Application& application,
   const bool owner = user != nullptr && user->name == application.user;
   if (application.submission.unmanaged && owner && attempt != nullptr && !attempt->ended()) {
     report.amrm_token = tokens_.AmRmToken(attempt->id);
+  }
+  // Stock masters and clients use this token only under Kerberos.
+  const bool has_secure_driver =
+      options_.is_secure() && application.is_tusk() && attempt != nullptr && !attempt->ended();
+  if (has_secure_driver && user != nullptr && MayView(*user, application.user)) {
+    report.client_token = tokens_.ClientToken(attempt->id, user->name);
   }
   return report;
 }
@@ -261,6 +303,33 @@ StatusOr<bool> ResourceManager::Kill(const User& user, const ApplicationId& id,
   LOG_INFO("application killed id={} by={}", id.ToString(), user.name);
   Drain();
   return true;
+}
+
+bool ResourceManager::Terminate(const ApplicationId& id, const std::string& why) {
+  {
+    MutexLock lock(mu_);
+    Application* application = applications_.Find(id);
+    if (application == nullptr || application->over()) return false;
+    if (IsFinal(application->state)) {
+      containers_.Completed({.id = *application->current()->master,
+                             .exit_status = exit_status::kKilledAfterAppCompletion});
+    } else {
+      KillLocked(application, why);
+    }
+    AssignLocked();
+  }
+  LOG_INFO("{}", why);
+  Drain();
+  return true;
+}
+
+std::map<ApplicationId, std::string> ResourceManager::LiveApplications() const {
+  MutexLock lock(mu_);
+  std::map<ApplicationId, std::string> owners;
+  for (const auto& [id, application] : applications_.all()) {
+    if (!application.over()) owners[id] = application.user;
+  }
+  return owners;
 }
 
 void ResourceManager::KillLocked(Application* application, const std::string& why) {

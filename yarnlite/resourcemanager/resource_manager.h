@@ -59,6 +59,11 @@ struct ResourceManagerOptions {
   size_t max_completed = 1000;                           // ended applications still shown
   std::string web_address;                               // "host:port", for tracking URLs
   std::string history_address;                           // The history server has its pages there.
+  // These two are set in secure mode, where they replace token_secret and superuser.
+  KeyDerivation derive_keys;
+  std::function<bool(const User&)> is_administrator;
+
+  bool is_secure() const { return derive_keys != nullptr; }
 };
 
 struct MasterAddress {
@@ -97,7 +102,13 @@ class ResourceManager final : private ContainerListener {
   void WhenDurable(std::function<void(Status)> done) EXCLUDES(mu_);
 
   // ---- submitters
-  ApplicationId NewApplication() EXCLUDES(mu_);
+  bool IsAdministrator(const User& user) const;
+  // Whether `user` may see the details of `owner`'s applications. If not, the edge hides them.
+  bool MayView(const User& user, const std::string& owner) const;
+
+  // In secure mode only `user` can submit this id.
+  ApplicationId NewApplication(const User& user) EXCLUDES(mu_);
+  Status CheckMaySubmit(const User& user, const ApplicationId& id) const EXCLUDES(mu_);
   Resource Maximum() const EXCLUDES(mu_);
   Status Submit(const User& user, ApplicationSubmission submission) EXCLUDES(mu_);
   // kApplicationNotFound; says so when the id is older than the log.
@@ -107,9 +118,13 @@ class ResourceManager final : private ContainerListener {
   void ReportWhenChanged(const User& user, const ApplicationId& id, uint64_t seen, ReportDone done)
       EXCLUDES(mu_);
   // True once it has ended. kPermissionDenied for anybody but the owner, the superuser and the
-  // administrators of its queue.
+  // administrators of its queue. In secure mode "*" makes nobody an administrator.
   StatusOr<bool> Kill(const User& user, const ApplicationId& id, const std::string& diagnostics,
                       const std::string& from) EXCLUDES(mu_);
+  // Kills the application, or its master if that has only unregistered. False if neither runs.
+  bool Terminate(const ApplicationId& id, const std::string& why) EXCLUDES(mu_);
+  // The applications that Terminate would kill, with their owners.
+  std::map<ApplicationId, std::string> LiveApplications() const EXCLUDES(mu_);
   std::vector<ApplicationReport> Applications() const EXCLUDES(mu_);
   StatusOr<std::vector<AttemptReport>> Attempts(const ApplicationId& id) const EXCLUDES(mu_);
   StatusOr<std::vector<ContainerReport>> Containers(const ApplicationAttemptId& id) const
@@ -183,6 +198,9 @@ class ResourceManager final : private ContainerListener {
 
   // Puts the name of the queue that takes it into `submission`, or says why none does.
   Status AdmitLocked(const User& user, ApplicationSubmission* submission) const REQUIRES(mu_);
+  bool MayAdminister(const User& user, const QueueSettings& queue) const;
+  Status CheckMaySubmitLocked(const User& user, const ApplicationId& id) const REQUIRES(mu_);
+  void UnreserveLocked(const std::string& user, ApplicationId id) REQUIRES(mu_);
   Status CheckMayKillLocked(const User& user, const Application& application) const REQUIRES(mu_);
   // Tells masters of new victims, kills those whose time is over, and grants their room.
   void PreemptLocked() REQUIRES(mu_);
@@ -253,6 +271,7 @@ class ResourceManager final : private ContainerListener {
     Deadlines<NodeId> nodes;
     Deadlines<std::string> drains;
   } due_ GUARDED_BY(mu_);
+  ReservedIds reserved_ids_ GUARDED_BY(mu_);
   int32_t last_application_ GUARDED_BY(mu_) = 0;
   std::optional<TimePoint> last_tick_ GUARDED_BY(mu_);
   Outbox outbox_ GUARDED_BY(mu_);

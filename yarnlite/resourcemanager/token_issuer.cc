@@ -19,11 +19,29 @@ void AddFixedKey(const std::string& secret, std::string_view token_kind, TokenSe
 
 }  // namespace
 
-TokenIssuer::TokenIssuer(const std::string& secret, Duration container_expiry, const Clock* clock)
-    : container_expiry_(container_expiry), clock_(clock) {
+TokenIssuer::TokenIssuer(const std::string& secret, const KeyDerivation& derive_keys,
+                         Duration container_expiry, const Clock* clock)
+    : container_expiry_(container_expiry),
+      clock_(clock),
+      amrm_secrets_(derive_keys, kAmRmTokenKind, clock),
+      nm_secrets_(derive_keys, kNmTokenKind, clock),
+      container_secrets_(derive_keys, kContainerTokenKind, clock) {
+  if (derive_keys != nullptr) {
+    attempt_keys_ = derive_keys(kClientTokenKind);
+    return;
+  }
   AddFixedKey(secret, kAmRmTokenKind, &amrm_secrets_);
   AddFixedKey(secret, kNmTokenKind, &nm_secrets_);
   AddFixedKey(secret, kContainerTokenKind, &container_secrets_);
+}
+
+// It does not roll, because a master gets it only once.
+std::string TokenIssuer::AttemptKey(const ApplicationAttemptId& attempt) const {
+  return attempt_keys_ ? attempt_keys_->Password(/*key_id=*/0, attempt.ToString()) : "";
+}
+
+Token TokenIssuer::ClientToken(const ApplicationAttemptId& attempt, const std::string& user) const {
+  return MakeClientToken(AttemptKey(attempt), attempt, user);
 }
 
 Token TokenIssuer::AmRmToken(const ApplicationAttemptId& attempt) const {
@@ -59,6 +77,7 @@ LaunchMaster TokenIssuer::MasterLaunch(const Application& application, const Gra
   launch.context.environment[kSubmitTime] = std::to_string(application.submit_ms);
   Credentials credentials = application.credentials;
   credentials.tokens[""] = AmRmToken(grant.id.attempt);
+  if (attempt_keys_) credentials.secrets[kAttemptKeySecret] = AttemptKey(grant.id.attempt);
   launch.context.tokens = SerializeCredentials(credentials);
   return launch;
 }

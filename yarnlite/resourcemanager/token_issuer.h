@@ -13,8 +13,15 @@ namespace tusk::yarnlite {
 
 class TokenIssuer {
  public:
-  // Keys are derived from `secret`, so that they outlast the process. If it is empty they are random.
-  TokenIssuer(const std::string& secret, Duration container_expiry, const Clock* clock);
+  // In secure mode, `derive_keys` gives rolling keys. Otherwise each kind of token has one key, as in
+  // earlier releases. It is derived from `secret`, or is random if that is empty.
+  TokenIssuer(const std::string& secret, const KeyDerivation& derive_keys,
+              Duration container_expiry, const Clock* clock);
+
+  // The key that only this attempt's master is given. It signs client-to-AM tokens and the proxy's
+  // requests. It is empty without secure mode.
+  std::string AttemptKey(const ApplicationAttemptId& attempt) const;
+  Token ClientToken(const ApplicationAttemptId& attempt, const std::string& user) const;
 
   Token AmRmToken(const ApplicationAttemptId& attempt) const;
   Token NmToken(const Application& application, const Grant& grant) const;
@@ -30,6 +37,7 @@ class TokenIssuer {
  private:
   const Duration container_expiry_;
   const Clock* const clock_;
+  std::optional<RollingKeys> attempt_keys_;
   TokenSecrets amrm_secrets_;
   TokenSecrets nm_secrets_;
   TokenSecrets container_secrets_;

@@ -80,6 +80,8 @@ void ToProto(const ApplicationReport& report, proto::yarn::ApplicationReportProt
   out->set_unmanaged_application(report.unmanaged);
   out->mutable_priority()->set_priority(report.priority);
   if (!report.amrm_token.kind.empty()) ToProto(report.amrm_token, out->mutable_am_rm_token());
+  if (!report.client_token.kind.empty())
+    ToProto(report.client_token, out->mutable_client_to_am_token());
 
   auto* usage = out->mutable_app_resource_usage();
   usage->set_num_used_containers(report.used_containers);
@@ -121,6 +123,7 @@ StatusOr<ApplicationReport> FromProto(const proto::yarn::ApplicationReportProto&
   report.memory_seconds = in.app_resource_usage().memory_seconds();
   report.vcore_seconds = in.app_resource_usage().vcore_seconds();
   if (in.has_am_rm_token()) report.amrm_token = FromProto(in.am_rm_token());
+  if (in.has_client_to_am_token()) report.client_token = FromProto(in.client_to_am_token());
   return report;
 }
 

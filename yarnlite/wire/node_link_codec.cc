@@ -58,6 +58,7 @@ void Put(const NodeRegistration& in, wire::FromNodeProto* out) {
   ToProto(in.capability, registration->mutable_capability());
   registration->set_version(in.version);
   registration->set_incarnation(in.incarnation);
+  registration->set_secure(in.secure);
   registration->set_resource_manager(in.resource_manager);
   for (const auto& status : in.containers) Put(status, registration->add_containers());
   for (const auto& id : in.applications) ToProto(id, registration->add_applications());
@@ -118,6 +119,7 @@ StatusOr<NodeRegistration> Take(const wire::RegistrationProto& in) {
   registration.capability = FromProto(in.capability());
   registration.version = in.version();
   registration.incarnation = in.incarnation();
+  registration.secure = in.secure();
   registration.resource_manager = in.resource_manager();
   ASSIGN_OR_RETURN(registration.containers, Statuses(in.containers()));
   for (const auto& proto : in.applications()) {
@@ -140,7 +142,7 @@ StatusOr<NodeMessage> Take(const wire::NewsProto& in) {
 }
 
 StatusOr<NodeAccepted> Take(const wire::AcceptedProto& in) {
-  if (in.container_key().bytes().empty() || in.nm_token_key().bytes().empty()) {
+  if (!in.has_container_key() || !in.has_nm_token_key()) {
     return InvalidArgumentError("the ResourceManager sent no keys");
   }
   NodeAccepted accepted;

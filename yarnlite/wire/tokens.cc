@@ -1,6 +1,7 @@
 #include "yarnlite/wire/tokens.h"
 
 #include "common/base/check.h"
+#include "common/security/digest.h"
 #include "proto/hadoop/yarn_tokens.pb.h"
 #include "yarnlite/wire/convert_yarn.h"
 
@@ -123,6 +124,22 @@ StatusOr<VerifiedAttempt> VerifyNmIdentifier(const TokenSecrets& secrets, const 
   }
   ASSIGN_OR_RETURN(std::string password, secrets.Password(parsed.keyid(), identifier));
   return VerifiedAttempt{std::move(password), *attempt};
+}
+
+Token MakeClientToken(std::string_view attempt_key, const ApplicationAttemptId& attempt,
+                      const std::string& user) {
+  proto::yarn::ClientToAMTokenIdentifierProto identifier;
+  ToProto(attempt, identifier.mutable_appattemptid());
+  identifier.set_clientname(user);
+  const std::string bytes = identifier.SerializeAsString();
+  return {bytes, HmacSha1(attempt_key, bytes), std::string(kClientTokenKind)};
+}
+
+StatusOr<VerifiedClient> VerifyClientIdentifier(std::string_view attempt_key,
+                                                std::string_view identifier) {
+  proto::yarn::ClientToAMTokenIdentifierProto parsed;
+  if (!ParseIdentifier(identifier, &parsed)) return Malformed(kClientTokenKind);
+  return VerifiedClient{HmacSha1(attempt_key, identifier), parsed.clientname()};
 }
 
 }  // namespace tusk::yarnlite

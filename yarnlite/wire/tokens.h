@@ -20,6 +20,9 @@ namespace tusk::yarnlite {
 inline constexpr std::string_view kAmRmTokenKind = "YARN_AM_RM_TOKEN";
 inline constexpr std::string_view kNmTokenKind = "NMToken";
 inline constexpr std::string_view kContainerTokenKind = "ContainerToken";
+inline constexpr std::string_view kClientTokenKind = "YARN_CLIENT_TOKEN";
+// The name of the attempt's key among a master's credentials.
+inline constexpr const char* kAttemptKeySecret = "tusk.attempt.key";
 
 // The secrets must hold a current key.
 Token MakeAmRmToken(const TokenSecrets& secrets, const ApplicationAttemptId& attempt);
@@ -55,5 +58,15 @@ StatusOr<VerifiedAttempt> VerifyAmRmIdentifier(const TokenSecrets& secrets,
 // kInvalidToken also for a token that was made for another node.
 StatusOr<VerifiedAttempt> VerifyNmIdentifier(const TokenSecrets& secrets, const NodeId& node,
                                              std::string_view identifier);
+
+// The client-to-AM token, by which `user` calls the master that knows `attempt_key`.
+Token MakeClientToken(std::string_view attempt_key, const ApplicationAttemptId& attempt,
+                      const std::string& user);
+struct VerifiedClient {
+  std::string password;
+  std::string user;
+};
+StatusOr<VerifiedClient> VerifyClientIdentifier(std::string_view attempt_key,
+                                                std::string_view identifier);
 
 }  // namespace tusk::yarnlite

@@ -103,14 +103,15 @@ RpcProtocol MakeContainerManagementProtocol(NodeManager* core) {
   on("startContainers", &StartContainers);
   on("stopContainers", &StopContainers);
   on("getContainerStatuses", &GetContainerStatuses);
+  protocol.Allow(Access::kSigned, {"startContainers", "stopContainers", "getContainerStatuses"});
   return protocol;
 }
 
 TokenVerifier MakeNmVerifier(const NodeManager* core) {
   return [core](std::string_view identifier) -> StatusOr<TokenIdentity> {
-    // The ResourceManager grants containers here while the keys are still on their way to our disk,
-    // and a master that is refused gives up. Until they arrive, this thread can serve nobody else.
-    core->WaitForKeys(std::chrono::seconds(5));
+    // The ResourceManager grants containers here while its acceptance is still on the way to our disk,
+    // and a master that is refused gives up. Until it arrives, this thread can serve nobody else.
+    core->WaitUntilAccepted(std::chrono::seconds(5));
     ASSIGN_OR_RETURN(auto verified,
                      VerifyNmIdentifier(core->nm_secrets(), core->options().id, identifier));
     return TokenIdentity{verified.attempt.ToString(), std::move(verified.password)};

@@ -8,7 +8,11 @@
 #include <vector>
 
 #include "client/client_options.h"
+#include "client/dfs_client.h"
+#include "common/config/security_keys.h"
 #include "common/net/host_port.h"
+#include "common/rpc/login.h"
+#include "common/rpc/token_file.h"
 
 namespace tusk::yarnlite {
 namespace {
@@ -51,6 +55,28 @@ Status CopyTree(FileSystem* files, const FileEntry& from, const std::string& to)
   return Status::Ok();
 }
 
+StatusOr<std::shared_ptr<FileSystem>> ConnectWithTokens(const Configuration& conf,
+                                                        const std::string& uri,
+                                                        const Requester& requester) {
+  ASSIGN_OR_RETURN(client::ClientOptions options, client::ReadClientOptions(conf, uri, ""));
+  ASSIGN_OR_RETURN(const UriParts parts, ParseUri(options.uri));
+  if (parts.scheme != "hdfs")
+    return InvalidArgumentError("a secure cluster fetches no resources from " + options.uri +
+                                ": use hdfs://");
+  ASSIGN_OR_RETURN(const Credentials credentials, ParseCredentials(requester.tokens));
+  const Token* token = FindToken(credentials, parts.authority, options.namenodes);
+  const bool needs_token = options.login != nullptr;
+  if (token == nullptr && needs_token) token = FindOwnClustersToken(credentials, conf);
+  if (token == nullptr && needs_token) {
+    return PermissionDeniedError(
+        "the container has no token for " + options.uri +
+        ": its master has to pass its own tokens on in the launch context");
+  }
+  options.user = requester.user;
+  options.login = token != nullptr ? LoginWith(*token) : nullptr;  // never the NodeManager's own
+  return std::shared_ptr<FileSystem>(client::DfsClient::Make(std::move(options)));
+}
+
 }  // namespace
 
 DfsResourceSource::DfsResourceSource(Configuration conf) : conf_(std::move(conf)) {
@@ -58,27 +84,33 @@ DfsResourceSource::DfsResourceSource(Configuration conf) : conf_(std::move(conf)
 }
 
 StatusOr<DfsResourceSource::Place> DfsResourceSource::Find(const std::string& uri,
-                                                           const std::string& user) {
+                                                           const Requester& requester) {
   ASSIGN_OR_RETURN(const UriParts parts, ParseUri(uri));
   std::string system;  // empty: fs.defaultFS
   if (!parts.scheme.empty()) system = parts.scheme + "://" + parts.authority;
   if (parts.scheme == "file") system = "file:///";
   Place place;
   place.path = parts.path;
-  ASSIGN_OR_RETURN(place.files, FileSystem::Connect(conf_, {.uri = system, .user = user}));
+  ASSIGN_OR_RETURN(const bool secure, conf_.Get(keys::kSecureMode));
+  if (secure && parts.scheme != "file") {
+    ASSIGN_OR_RETURN(place.files, ConnectWithTokens(conf_, system, requester));
+  } else {
+    ASSIGN_OR_RETURN(place.files,
+                     FileSystem::Connect(conf_, {.uri = system, .user = requester.user}));
+  }
   return place;
 }
 
 StatusOr<ResourceSource::Info> DfsResourceSource::Stat(const std::string& uri,
-                                                       const std::string& user) {
-  ASSIGN_OR_RETURN(const Place place, Find(uri, user));
+                                                       const Requester& requester) {
+  ASSIGN_OR_RETURN(const Place place, Find(uri, requester));
   ASSIGN_OR_RETURN(const FileStatus status, place.files->GetStatus(place.path));
   return Info{status.length, status.modification_time_ms, status.is_directory()};
 }
 
-Status DfsResourceSource::Fetch(const std::string& uri, const std::string& user,
+Status DfsResourceSource::Fetch(const std::string& uri, const Requester& requester,
                                 const std::string& to_file) {
-  ASSIGN_OR_RETURN(const Place place, Find(uri, user));
+  ASSIGN_OR_RETURN(const Place place, Find(uri, requester));
   ASSIGN_OR_RETURN(const FileStatus status, place.files->GetStatus(place.path));
   return CopyTree(place.files.get(), {place.path, status}, to_file);
 }

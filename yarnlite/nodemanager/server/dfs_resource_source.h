@@ -1,5 +1,5 @@
 // Localized files come from the DFS (or any file system the client library knows), read as the
-// submitting user.
+// submitting user. In secure mode only the container's tokens prove who that is.
 //
 // Threads: thread-safe; blocks. Each call has its own connection, so nothing is kept for a user.
 #pragma once
@@ -18,8 +18,8 @@ class DfsResourceSource final : public ResourceSource {
  public:
   explicit DfsResourceSource(Configuration conf);
 
-  StatusOr<Info> Stat(const std::string& uri, const std::string& user) override;
-  Status Fetch(const std::string& uri, const std::string& user,
+  StatusOr<Info> Stat(const std::string& uri, const Requester& requester) override;
+  Status Fetch(const std::string& uri, const Requester& requester,
                const std::string& to_file) override;
 
  private:
@@ -27,7 +27,7 @@ class DfsResourceSource final : public ResourceSource {
     std::shared_ptr<FileSystem> files;
     std::string path;
   };
-  StatusOr<Place> Find(const std::string& uri, const std::string& user);
+  StatusOr<Place> Find(const std::string& uri, const Requester& requester);
 
   Configuration conf_;
 };

@@ -17,6 +17,7 @@
 #include "common/concurrent/timer.h"
 #include "common/config/core_keys.h"
 #include "common/config/resource_managers.h"
+#include "common/config/security_keys.h"
 #include "common/config/yarn_keys.h"
 #include "common/http/http_server.h"
 #include "common/httpauth/authenticator.h"
@@ -30,6 +31,7 @@
 #include "yarnlite/nodemanager/server/dfs_resource_source.h"
 #include "yarnlite/nodemanager/server/job_isolation.h"
 #include "yarnlite/nodemanager/web/node_pages.h"
+#include "yarnlite/rpc/call_guard.h"
 
 namespace tusk::yarnlite {
 namespace {
@@ -263,7 +265,23 @@ struct NodeManagerServer::Parts {
               .caller = "nodemanager " + options.core.id.ToString()},
              secret, Clock::Real(), &streams, &timer, &core) {}
 
+  Status StartMasterPort(const NodeManagerServerOptions& options) {
+    ASSIGN_OR_RETURN(guard,
+                     CallGuard::Open(options.conf, security.get(), keys::kNodeManagerAuditLogFile,
+                                     "nodemanager.NMAuditLogger"));
+    const RpcServerOptions rpc{.host = options.address.host,
+                               .port = options.address.port,
+                               .io_threads = 1,
+                               .token_verifier = MakeNmVerifier(&core)};
+    const GuardedProtocol protocol{"security.containermanagement.protocol.acl",
+                                   MakeContainerManagementProtocol(&core)};
+    ASSIGN_OR_RETURN(masters, guard->StartServer("ContainerManagerImpl", rpc, {protocol},
+                                                 /*groups=*/nullptr, &workers));
+    return Status::Ok();
+  }
+
   const std::shared_ptr<ServerSecurity> security;  // null without secure mode
+  std::unique_ptr<CallGuard> guard;
   std::unique_ptr<StateStore> store;
   ThreadPool workers;
   ThreadPool preparers;
@@ -312,6 +330,8 @@ StatusOr<std::unique_ptr<NodeManagerServer>> NodeManagerServer::Start(
   }
   ASSIGN_OR_RETURN(const ClusterSecret secret, ClusterSecret::Load(options.cluster_secret_file));
   ASSIGN_OR_RETURN(auto security, ServerSecurity::Open(options.conf));
+  if (security != nullptr)
+    options.core.derive_keys = std::bind_front(&ServerSecurity::KeysFor, security);
   RETURN_IF_ERROR(ChoosePort(&options.address));
   RETURN_IF_ERROR(ChoosePort(&options.web_address));
   RETURN_IF_ERROR(ChoosePort(&options.file_service_address));
@@ -336,14 +356,7 @@ StatusOr<std::unique_ptr<NodeManagerServer>> NodeManagerServer::Start(
   // Before any port opens: callers try a closed port again, but give up when they are refused.
   RETURN_IF_ERROR(core->Recover());
 
-  RpcServerOptions rpc;
-  rpc.host = options.address.host;
-  rpc.port = options.address.port;
-  rpc.io_threads = 1;
-  rpc.token_verifier = MakeNmVerifier(core);
-  parts.masters = std::make_unique<RpcServer>(std::move(rpc), /*groups=*/nullptr, &parts.workers);
-  parts.masters->Add(MakeContainerManagementProtocol(core));
-  RETURN_IF_ERROR(parts.masters->Start());
+  RETURN_IF_ERROR(parts.StartMasterPort(options));
 
   parts.beans.push_back(AddNodeBean(&parts.registry, core, &parts.localizer, &parts.files));
   parts.beans.push_back(AddProcessBean(&parts.registry, "NodeManager"));
@@ -354,8 +367,9 @@ StatusOr<std::unique_ptr<NodeManagerServer>> NodeManagerServer::Start(
   AddNodePages(parts.web.get(), core, parts.security.get(), links);
   RequireLogin(parts.web.get(), parts.security.get(), links);
   RETURN_IF_ERROR(parts.web->Start());
-  parts.file_server = std::make_unique<HttpServer>(
-      HttpServerOptions{.bind = options.file_service_address, .threads = 8});
+  // Java's reducers use TLS only if their job has a trust store, which we do not make.
+  parts.file_server = std::make_unique<HttpServer>(HttpServerOptions{
+      .bind = options.file_service_address, .threads = 8, .plain_path = kMapOutputPath});
   parts.files.AddTo(parts.file_server.get());
   parts.shuffle.AddTo(parts.file_server.get());
   RETURN_IF_ERROR(parts.file_server->Start());

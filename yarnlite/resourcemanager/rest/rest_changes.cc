@@ -1,5 +1,6 @@
 #include "yarnlite/resourcemanager/rest/rest_changes.h"
 
+#include <future>
 #include <utility>
 
 #include "common/base/web_url.h"
@@ -10,9 +11,16 @@
 #include "yarnlite/api/text_limits.h"
 #include "yarnlite/resourcemanager/rest/rest_answers.h"
 #include "yarnlite/resourcemanager/rest/submission_json.h"
+#include "yarnlite/resourcemanager/rpc/application_client_service.h"
 
 namespace tusk::yarnlite {
 namespace {
+
+struct RestCall {
+  HttpRequest& request;
+  User user;
+  std::string application;  // for the audit log, once it is known
+};
 
 Status CheckMayChange(const RestChangeOptions& options, const HttpRequest& request) {
   if (!options.enabled) {
@@ -36,31 +44,52 @@ Status CheckMayChange(const RestChangeOptions& options, const HttpRequest& reque
   return CheckLength("user.name", request.Query("user.name"), kMaxNameBytes);
 }
 
-StatusOr<HttpResponse> NewApplicationByRest(ResourceManager* core, const User&, HttpRequest&) {
+User RestCaller(const HttpRequest& request, const std::string& static_user) {
+  User user = RequestUser(request, static_user);
+  user.name = ShortUserName(user.name);
+  return user;
+}
+
+StatusOr<HttpResponse> NewApplicationByRest(const RestBackend& backend, RestCall& call) {
   return HttpResponse::Json(
-      Json::Object({{"application-id", core->NewApplication().ToString()},
-                    {"maximum-resource-capability", ResourceJson(core->Maximum())}})
+      Json::Object({{"application-id", backend.core->NewApplication(call.user).ToString()},
+                    {"maximum-resource-capability", ResourceJson(backend.core->Maximum())}})
           .Text());
 }
 
-StatusOr<HttpResponse> SubmitByRest(ResourceManager* core, const User& user, HttpRequest& request) {
+Status SubmitAndWait(const RestBackend& backend, const User& user,
+                     ApplicationSubmission submission) {
+  if (backend.job_tokens == nullptr) return backend.core->Submit(user, std::move(submission));
+  const auto submitted = std::make_shared<std::promise<Status>>();
+  std::future<Status> answer = submitted->get_future();
+  backend.job_tokens->Submit(user, std::move(submission),
+                             [submitted](const Status& result) { submitted->set_value(result); });
+  return answer.get();
+}
+
+StatusOr<HttpResponse> SubmitByRest(const RestBackend& backend, RestCall& call) {
+  HttpRequest& request = call.request;
   ASSIGN_OR_RETURN(ApplicationSubmission submission, ParseSubmissionJson(request.body));
+  call.application = submission.id.ToString();
   HttpResponse accepted = HttpResponse::Empty(202);
   accepted.headers.Add("Location", WebUrl(request.headers.Get("Host")) + "/ws/v1/cluster/apps/" +
                                        submission.id.ToString());
-  RETURN_IF_ERROR(core->Submit(user, std::move(submission)));
+  RETURN_IF_ERROR(SubmitAndWait(backend, call.user, std::move(submission)));
   return accepted;
 }
 
-StatusOr<HttpResponse> KillByRest(ResourceManager* core, const User& user, HttpRequest& request) {
+StatusOr<HttpResponse> KillByRest(const RestBackend& backend, RestCall& call) {
+  HttpRequest& request = call.request;
+  ResourceManager* const core = backend.core;
   const StatusOr<Json> body = Json::Parse(request.body);
   if (!body.ok() || body->view()["state"].String() != "KILLED") {
     return InvalidArgumentError(
         R"(Only 'KILLED' is allowed as a target state: send {"state": "KILLED"})");
   }
   ASSIGN_OR_RETURN(const ApplicationReport before, NamedApplication(*core, request));
+  call.application = before.id.ToString();
   const Status killed =
-      core->Kill(user, before.id, body->view()["diagnostics"].String(), request.peer.host())
+      core->Kill(call.user, before.id, body->view()["diagnostics"].String(), request.peer.host())
           .status();
   if (killed.code() == Code::kPermissionDenied && !request.user && !request.HasQuery("user.name")) {
     return PermissionDeniedError(killed.message() + ": add ?user.name=NAME, or set " +
@@ -75,6 +104,17 @@ StatusOr<HttpResponse> KillByRest(ResourceManager* core, const User& user, HttpR
           .Text());
 }
 
+using RestChange = StatusOr<HttpResponse> (*)(const RestBackend&, RestCall&);
+
+StatusOr<HttpResponse> ChangeIfAllowed(RestChange change, const RestBackend& backend,
+                                       const RestChangeOptions& options, RestCall& call) {
+  RETURN_IF_ERROR(CheckMayChange(options, call.request));
+  if (!call.request.user.has_value()) call.user.groups = backend.groups->ResolveNow(call.user.name);
+  RETURN_IF_ERROR(
+      backend.guard->CheckPolicy(kApplicationClientAcl, call.user, call.request.peer.host()));
+  return change(backend, call);
+}
+
 }  // namespace
 
 StatusOr<RestChangeOptions> RestChangeOptions::FromConfiguration(const Configuration& conf,
@@ -87,23 +127,26 @@ StatusOr<RestChangeOptions> RestChangeOptions::FromConfiguration(const Configura
   return options;
 }
 
-void AddRestChanges(HttpServer* server, ResourceManager* core, GroupMapping* groups,
+void AddRestChanges(HttpServer* server, const RestBackend& backend,
                     const RestChangeOptions& options) {
-  const auto add = [&](const char* method, const char* path, decltype(&KillByRest) change) {
-    const auto handle = [=](HttpRequest& request) -> StatusOr<HttpResponse> {
-      RETURN_IF_ERROR(CheckMayChange(options, request));
-      User user = RequestUser(request, options.static_user);
-      if (!request.user.has_value()) {
-        user.name = ShortUserName(user.name);
-        user.groups = groups->ResolveNow(user.name);
-      }
-      return change(core, user, request);
+  const auto add = [&](const char* method, const char* path, const char* operation,
+                       RestChange change) {
+    const auto handle = [=](HttpRequest& request) {
+      RestCall call{request, RestCaller(request, options.static_user)};
+      StatusOr<HttpResponse> response = ChangeIfAllowed(change, backend, options, call);
+      backend.guard->Audit({.user = call.user.name,
+                            .ip = request.peer.host(),
+                            .operation = operation,
+                            .target = "RMWebService",
+                            .result = response.status(),
+                            .application = call.application});
+      return response;
     };
     server->RouteRelay(method, path, Access::kOwner, RestHandler(handle));
   };
-  add("POST", "/ws/v1/cluster/apps/new-application", NewApplicationByRest);
-  add("POST", "/ws/v1/cluster/apps", SubmitByRest);
-  add("PUT", "/ws/v1/cluster/apps/{id}/state", KillByRest);
+  add("POST", "/ws/v1/cluster/apps/new-application", "getNewApplication", NewApplicationByRest);
+  add("POST", "/ws/v1/cluster/apps", kSubmitOperation, SubmitByRest);
+  add("PUT", "/ws/v1/cluster/apps/{id}/state", kKillOperation, KillByRest);
 }
 
 }  // namespace tusk::yarnlite

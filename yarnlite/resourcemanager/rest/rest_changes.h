@@ -4,8 +4,9 @@
 // off until a key enables them, and no web page may make them. That includes pages of our own
 // origin, because any application can show one below /proxy/ and choose the Referer that it sends.
 //
-// Threads: handlers run on the server's relay threads, where they may wait for a user's groups.
-// Life:    `core` and `groups` outlive the server.
+// Threads: handlers run on the server's relay threads, where they may wait for a user's groups
+//          or a job's token.
+// Life:    the backend outlives the server.
 #pragma once
 
 #include <string>
@@ -13,6 +14,7 @@
 #include "common/http/browser_guard.h"
 #include "common/security/group_mapping.h"
 #include "yarnlite/resourcemanager/resource_manager.h"
+#include "yarnlite/resourcemanager/rpc/job_tokens.h"
 
 namespace tusk::yarnlite {
 
@@ -25,7 +27,14 @@ struct RestChangeOptions {
                                                        const std::string& web_address);
 };
 
-void AddRestChanges(HttpServer* server, ResourceManager* core, GroupMapping* groups,
+struct RestBackend {
+  ResourceManager* core = nullptr;
+  JobTokens* job_tokens = nullptr;  // null without secure mode
+  const CallGuard* guard = nullptr;
+  GroupMapping* groups = nullptr;
+};
+
+void AddRestChanges(HttpServer* server, const RestBackend& backend,
                     const RestChangeOptions& options);
 
 }  // namespace tusk::yarnlite

@@ -35,6 +35,7 @@ RpcProtocol MakeAdministrationProtocol(ResourceManager* core, QueueFile* file) {
             return RefreshQueuesFor(call.user(), core, file);
           },
           RpcRun::kSlow);
+  protocol.Allow(Access::kAdministrator, {"refreshQueues"});
   return protocol;
 }
 
@@ -50,6 +51,7 @@ RpcProtocol MakeQueueFileProtocol(QueueFile* file) {
         return Status::Ok();
       },
       RpcRun::kSlow);
+  protocol.Allow(Access::kAdministrator, {"checkQueues"});
   return protocol;
 }
 

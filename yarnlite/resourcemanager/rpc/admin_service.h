@@ -8,7 +8,7 @@
 namespace tusk::yarnlite {
 
 // Hadoop's ResourceManagerAdministrationProtocol, for the active ResourceManager. Its refreshQueues
-// is open to the superuser and to the administrators of the root queue.
+// is open to the superuser and, without secure mode, to the administrators of the root queue.
 RpcProtocol MakeAdministrationProtocol(ResourceManager* core, QueueFile* file);
 
 // Says what the file holds, so that a pair can be compared. A standby serves it too.

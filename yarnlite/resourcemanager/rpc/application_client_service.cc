@@ -35,20 +35,24 @@ constexpr const char* kClientProtocol = "org.apache.hadoop.yarn.api.ApplicationC
 
 class ApplicationClientService {
  public:
-  explicit ApplicationClientService(ResourceManager* core) : core_(core) {}
+  ApplicationClientService(ResourceManager* core, JobTokens* job_tokens)
+      : core_(core), job_tokens_(job_tokens) {}
 
-  Status GetNewApplication(RpcCall&, const GetNewApplicationRequestProto&,
+  Status GetNewApplication(RpcCall& call, const GetNewApplicationRequestProto&,
                            GetNewApplicationResponseProto* out) {
-    ToProto(core_->NewApplication(), out->mutable_application_id());
+    ToProto(core_->NewApplication(call.user()), out->mutable_application_id());
     ToProto(core_->Maximum(), out->mutable_maximumcapability());
     return Status::Ok();
   }
 
-  Status SubmitApplication(RpcCall& call, const SubmitApplicationRequestProto& in,
-                           SubmitApplicationResponseProto*) {
-    ASSIGN_OR_RETURN(ApplicationSubmission submission,
-                     FromProto(in.application_submission_context()));
-    return core_->Submit(call.user(), std::move(submission));
+  void SubmitApplication(
+      const AsyncCall<SubmitApplicationRequestProto, SubmitApplicationResponseProto>& call) {
+    const auto finish = [call](const Status& result) { call.Finish(result); };
+    auto submission = FromProto(call.request().application_submission_context());
+    if (!submission.ok()) return finish(submission.status());
+    const User& user = call.call().user();
+    if (job_tokens_ == nullptr) return finish(core_->Submit(user, *std::move(submission)));
+    job_tokens_->Submit(user, *std::move(submission), finish);
   }
 
   void GetApplicationReport(
@@ -61,6 +65,7 @@ class ApplicationClientService {
     const uint64_t connection = call.call().peer().connection_id;
     const auto answer = [this, call, connection, id = *id](StatusOr<VersionedReport> report) {
       if (report.ok()) {
+        Redact(call.call().user(), &report->report);
         ToProto(report->report, call.response()->mutable_application_report());
         seen_.Put(connection, id, report->version);
       }
@@ -85,9 +90,11 @@ class ApplicationClientService {
 
   Status GetApplications(RpcCall& call, const GetApplicationsRequestProto& in,
                          GetApplicationsResponseProto* out) {
-    for (const ApplicationReport& report : core_->Applications()) {
+    for (ApplicationReport& report : core_->Applications()) {
       if (in.limit() > 0 && out->applications_size() >= in.limit()) break;
       if (in.scope() == OWN && report.user != call.user().name) continue;
+      if (in.scope() == VIEWABLE && !core_->MayView(call.user(), report.user)) continue;
+      Redact(call.user(), &report);
       if (Matches(in, report)) ToProto(report, out->add_applications());
     }
     return Status::Ok();
@@ -110,13 +117,14 @@ class ApplicationClientService {
     return Status::Ok();
   }
 
-  Status GetQueueInfo(RpcCall&, const GetQueueInfoRequestProto& in,
+  Status GetQueueInfo(RpcCall& call, const GetQueueInfoRequestProto& in,
                       GetQueueInfoResponseProto* out) {
     ASSIGN_OR_RETURN(QueueInfo queue, core_->Queue(in.queuename(), in.includeapplications()));
     if (!in.recursive()) {
       if (!in.includechildqueues()) queue.children.clear();
       for (QueueInfo& child : queue.children) child.children.clear();
     }
+    Redact(call.user(), &queue);
     ToProto(queue, out->mutable_queueinfo());
     return Status::Ok();
   }
@@ -132,17 +140,20 @@ class ApplicationClientService {
     return Status::Ok();
   }
 
-  Status GetApplicationAttempts(RpcCall&, const GetApplicationAttemptsRequestProto& in,
+  Status GetApplicationAttempts(RpcCall& call, const GetApplicationAttemptsRequestProto& in,
                                 GetApplicationAttemptsResponseProto* out) {
     ASSIGN_OR_RETURN(const ApplicationId id, FromProto(in.application_id()));
+    RETURN_IF_ERROR(CheckMayView(call.user(), id));
     ASSIGN_OR_RETURN(const auto attempts, core_->Attempts(id));
     for (const AttemptReport& report : attempts) ToProto(report, out->add_application_attempts());
     return Status::Ok();
   }
 
-  Status GetApplicationAttemptReport(RpcCall&, const GetApplicationAttemptReportRequestProto& in,
+  Status GetApplicationAttemptReport(RpcCall& call,
+                                     const GetApplicationAttemptReportRequestProto& in,
                                      GetApplicationAttemptReportResponseProto* out) {
     ASSIGN_OR_RETURN(const ApplicationAttemptId id, FromProto(in.application_attempt_id()));
+    RETURN_IF_ERROR(CheckMayView(call.user(), id.application));
     ASSIGN_OR_RETURN(const auto attempts, core_->Attempts(id.application));
     for (const AttemptReport& report : attempts) {
       if (report.id != id) continue;
@@ -153,17 +164,19 @@ class ApplicationClientService {
                          Reason::kApplicationAttemptNotFound);
   }
 
-  Status GetContainers(RpcCall&, const GetContainersRequestProto& in,
+  Status GetContainers(RpcCall& call, const GetContainersRequestProto& in,
                        GetContainersResponseProto* out) {
     ASSIGN_OR_RETURN(const ApplicationAttemptId id, FromProto(in.application_attempt_id()));
+    RETURN_IF_ERROR(CheckMayView(call.user(), id.application));
     ASSIGN_OR_RETURN(const auto containers, core_->Containers(id));
     for (const ContainerReport& report : containers) ToProto(report, out->add_containers());
     return Status::Ok();
   }
 
-  Status GetContainerReport(RpcCall&, const GetContainerReportRequestProto& in,
+  Status GetContainerReport(RpcCall& call, const GetContainerReportRequestProto& in,
                             GetContainerReportResponseProto* out) {
     ASSIGN_OR_RETURN(const ContainerId id, FromProto(in.container_id()));
+    RETURN_IF_ERROR(CheckMayView(call.user(), id.attempt.application));
     ASSIGN_OR_RETURN(const auto containers, core_->Containers(id.attempt));
     for (const ContainerReport& report : containers) {
       if (report.id != id) continue;
@@ -198,6 +211,23 @@ class ApplicationClientService {
   }
 
  private:
+  Status CheckMayView(const User& user, const ApplicationId& id) const {
+    ASSIGN_OR_RETURN(const VersionedReport answer, core_->Report(user, id));
+    if (core_->MayView(user, answer.report.user)) return Status::Ok();
+    return PermissionDeniedError(
+        "User " + user.name + " does not have privilege to see this application " + id.ToString(),
+        Reason::kAccessControl);
+  }
+
+  void Redact(const User& user, ApplicationReport* report) const {
+    if (!core_->MayView(user, report->user)) HideDetails(report);
+  }
+
+  void Redact(const User& user, QueueInfo* queue) const {
+    for (ApplicationReport& report : queue->applications) Redact(user, &report);
+    for (QueueInfo& child : queue->children) Redact(user, &child);
+  }
+
   template <class Values>
   static bool IsIn(const Values& values, const std::string& value) {
     if (values.empty()) return true;
@@ -227,14 +257,15 @@ class ApplicationClientService {
   }
 
   ResourceManager* const core_;
+  JobTokens* const job_tokens_;
   SeenReports seen_;
 };
 
 }  // namespace
 
-RpcProtocol MakeApplicationClientProtocol(ResourceManager* core) {
+RpcProtocol MakeApplicationClientProtocol(ResourceManager* core, JobTokens* job_tokens) {
   using Service = ApplicationClientService;
-  auto service = std::make_shared<Service>(core);
+  auto service = std::make_shared<Service>(core, job_tokens);
   RpcProtocol protocol(kClientProtocol);
   // Each handler keeps the service alive.
   const auto on = [&]<class In, class Out>(const char* name,
@@ -244,7 +275,6 @@ RpcProtocol MakeApplicationClientProtocol(ResourceManager* core) {
     });
   };
   on("getNewApplication", &Service::GetNewApplication);
-  on("submitApplication", &Service::SubmitApplication);
   on("forceKillApplication", &Service::ForceKillApplication);
   on("getApplications", &Service::GetApplications);
   on("getClusterMetrics", &Service::GetClusterMetrics);
@@ -258,8 +288,17 @@ RpcProtocol MakeApplicationClientProtocol(ResourceManager* core) {
   on("getClusterNodeLabels", &Service::GetClusterNodeLabels);
   on("getNodeToLabels", &Service::GetNodesToLabels);
   on("getResourceTypeInfo", &Service::GetResourceTypeInfo);
+  protocol.RegisterAsync<SubmitApplicationRequestProto, SubmitApplicationResponseProto>(
+      "submitApplication", [service](const auto& call) { service->SubmitApplication(call); });
   protocol.RegisterAsync<GetApplicationReportRequestProto, GetApplicationReportResponseProto>(
       "getApplicationReport", [service](auto call) { service->GetApplicationReport(call); });
+  protocol.Allow(Access::kUser,
+                 {"getNewApplication", "getApplications", "getApplicationReport",
+                  "getClusterMetrics", "getClusterNodes", "getQueueInfo", "getQueueUserAcls",
+                  "getClusterNodeLabels", "getNodeToLabels", "getResourceTypeInfo"});
+  protocol.Allow(Access::kOwner,
+                 {"submitApplication", "forceKillApplication", "getApplicationAttempts",
+                  "getApplicationAttemptReport", "getContainers", "getContainerReport"});
   return protocol;
 }
 

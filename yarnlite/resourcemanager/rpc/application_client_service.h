@@ -15,6 +15,7 @@
 #include "common/concurrent/mutex.h"
 #include "common/rpc/rpc_call.h"
 #include "yarnlite/resourcemanager/resource_manager.h"
+#include "yarnlite/resourcemanager/rpc/job_tokens.h"
 
 namespace tusk::yarnlite {
 
@@ -34,7 +35,9 @@ class SeenReports {
   std::deque<Key> order_ GUARDED_BY(mu_);
 };
 
-// The methods, ready for RpcServer::Add. `core` outlives the server.
-RpcProtocol MakeApplicationClientProtocol(ResourceManager* core);
+inline constexpr const char* kApplicationClientAcl = "security.applicationclient.protocol.acl";
+
+// Both outlive the server. `job_tokens` is null without secure mode.
+RpcProtocol MakeApplicationClientProtocol(ResourceManager* core, JobTokens* job_tokens);
 
 }  // namespace tusk::yarnlite

@@ -139,6 +139,8 @@ RpcProtocol MakeApplicationMasterProtocol(ResourceManager* core) {
   protocol.Register<FinishApplicationMasterRequestProto, FinishApplicationMasterResponseProto>(
       "finishApplicationMaster",
       [core](RpcCall& call, const auto& in, auto* out) { return Finish(core, call, in, out); });
+  protocol.Allow(Access::kSigned,
+                 {"registerApplicationMaster", "allocate", "finishApplicationMaster"});
   return protocol;
 }
 

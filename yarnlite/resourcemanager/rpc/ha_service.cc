@@ -7,11 +7,12 @@ namespace {
 
 namespace ha = proto::ha;
 
-Status CheckTransition(const RpcCall& call, ha::HARequestSource source,
-                       const std::string& superuser, bool is_pair) {
-  if (call.user().name != superuser) {
+Status CheckTransition(const RpcCall& call, ha::HARequestSource source, const ResourceManager& core,
+                       bool is_pair) {
+  if (!core.IsAdministrator(call.user())) {
     return PermissionDeniedError("User " + call.user().name + " doesn't have permission to call '" +
-                                     std::string(call.method()) + "': ask " + superuser,
+                                     std::string(call.method()) + "': ask " +
+                                     core.options().superuser,
                                  Reason::kAccessControl);
   }
   if (!is_pair) {
@@ -25,7 +26,7 @@ Status CheckTransition(const RpcCall& call, ha::HARequestSource source,
 
 }  // namespace
 
-RpcProtocol MakeHaServiceProtocol(ResourceManagerRole* role, const std::string& superuser,
+RpcProtocol MakeHaServiceProtocol(ResourceManagerRole* role, const ResourceManager* core,
                                   bool is_pair) {
   RpcProtocol protocol(kHaServiceProtocolName);
   protocol.Register<ha::GetServiceStatusRequestProto, ha::GetServiceStatusResponseProto>(
@@ -46,7 +47,7 @@ RpcProtocol MakeHaServiceProtocol(ResourceManagerRole* role, const std::string& 
   const auto transition = [=](void (ResourceManagerRole::*change)(ResourceManagerRole::Done)) {
     return [=](const auto& call) {
       const Status allowed =
-          CheckTransition(call.call(), call.request().reqinfo().reqsource(), superuser, is_pair);
+          CheckTransition(call.call(), call.request().reqinfo().reqsource(), *core, is_pair);
       if (!allowed.ok()) {
         call.Finish(allowed);
         return;
@@ -63,6 +64,8 @@ RpcProtocol MakeHaServiceProtocol(ResourceManagerRole* role, const std::string& 
       "transitionToActive", transition(&ResourceManagerRole::BecomeActive));
   protocol.RegisterAsync<ha::TransitionToStandbyRequestProto, ha::TransitionToStandbyResponseProto>(
       "transitionToStandby", transition(&ResourceManagerRole::BecomeStandby));
+  protocol.Allow(Access::kUser, {"getServiceStatus", "monitorHealth"});
+  protocol.Allow(Access::kAdministrator, {"transitionToActive", "transitionToStandby"});
   return protocol;
 }
 

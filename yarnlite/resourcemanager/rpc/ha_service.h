@@ -11,8 +11,8 @@ namespace tusk::yarnlite {
 
 inline constexpr const char* kHaServiceProtocolName = "org.apache.hadoop.ha.HAServiceProtocol";
 
-// `role` outlives the server. Only `superuser` may change it, and only in a pair.
-RpcProtocol MakeHaServiceProtocol(ResourceManagerRole* role, const std::string& superuser,
+// `role` and `core` outlive the server. Only administrators may change the role, and only in a pair.
+RpcProtocol MakeHaServiceProtocol(ResourceManagerRole* role, const ResourceManager* core,
                                   bool is_pair);
 
 }  // namespace tusk::yarnlite

@@ -12,6 +12,7 @@ RpcProtocol MakeNodeDrainProtocol(ResourceManager* core) {
       "drainNode", [core](RpcCall& call, const auto& in, auto*) {
         return core->DrainHost(call.user(), in.host(), in.until_ms());
       });
+  protocol.Allow(Access::kAdministrator, {"drainNode"});
   return protocol;
 }
 

@@ -37,9 +37,11 @@ RpcProtocol AnsweredByStandby(RpcProtocol protocol) {
   return protocol;
 }
 
-ActiveGate::ActiveGate(std::vector<PeerResourceManager> peers, ResourceManager* core,
-                       const ResourceManagerRole* role, Timer* timer, Executor* executor)
+ActiveGate::ActiveGate(std::vector<PeerResourceManager> peers, RpcIdentity identity,
+                       ResourceManager* core, const ResourceManagerRole* role, Timer* timer,
+                       Executor* executor)
     : peers_(std::move(peers)),
+      identity_(std::move(identity)),
       core_(core),
       role_(role),
       executor_(executor),
@@ -63,7 +65,7 @@ void ActiveGate::FindActive(size_t first, const Found& found) {
                            .method = "getServiceStatus",
                            .body = std::make_shared<const std::string>(),
                            .call_id = client_->NextCallId()};
-  client_->Start(peers_[first].admin, {.user = core_->options().superuser}, request,
+  client_->Start(peers_[first].admin, identity_, request,
                  [this, first, found](const StatusOr<std::string>& answer) {
                    proto::ha::GetServiceStatusResponseProto status;
                    const bool active = answer.ok() && status.ParseFromString(*answer) &&

@@ -31,8 +31,8 @@ RpcProtocol AnsweredByStandby(RpcProtocol protocol);
 
 class ActiveGate {
  public:
-  // Calls that were held run on `executor`.
-  ActiveGate(std::vector<PeerResourceManager> peers, ResourceManager* core,
+  // Calls that were held run on `executor`. The peers are called as `identity`.
+  ActiveGate(std::vector<PeerResourceManager> peers, RpcIdentity identity, ResourceManager* core,
              const ResourceManagerRole* role, Timer* timer, Executor* executor);
   ~ActiveGate();
 
@@ -54,6 +54,7 @@ class ActiveGate {
   HttpResponse Answer(HttpRequest& request, const HttpHandler& handler);
 
   const std::vector<PeerResourceManager> peers_;
+  const RpcIdentity identity_;
   ResourceManager* const core_;
   const ResourceManagerRole* const role_;
   Executor* const executor_;

@@ -10,6 +10,7 @@
 #include "common/config/core_keys.h"
 #include "common/config/engine_keys.h"
 #include "common/config/resource_managers.h"
+#include "common/config/security_keys.h"
 #include "common/config/yarn_keys.h"
 #include "common/grpc/server.h"
 #include "common/http/http_server.h"
@@ -27,6 +28,7 @@
 #include "yarnlite/resourcemanager/rpc/application_master_service.h"
 #include "yarnlite/resourcemanager/rpc/ha_service.h"
 #include "yarnlite/resourcemanager/rpc/node_drain_service.h"
+#include "yarnlite/resourcemanager/rpc/token_methods.h"
 #include "yarnlite/resourcemanager/server/own_addresses.h"
 #include "yarnlite/resourcemanager/server/role_bean.h"
 #include "yarnlite/resourcemanager/web/cluster_pages.h"
@@ -38,6 +40,10 @@ namespace {
 constexpr Duration kTick = std::chrono::milliseconds(20);
 constexpr Duration kLinkStopLimit = std::chrono::milliseconds(500);
 constexpr Duration kLastWriteLimit = std::chrono::seconds(1);
+constexpr Duration kTokenLogWait = std::chrono::seconds(10);
+constexpr const char* kApplicationMasterAcl = "security.applicationmaster.protocol.acl";
+constexpr const char* kAdministrationAcl = "security.resourcemanager-administration.protocol.acl";
+constexpr const char* kHaServiceAcl = "security.ha.service.protocol.acl";
 
 // Where we listen, and the address of our pages that others are told.
 Status ReadAddresses(const Configuration& conf, ResourceManagerServerOptions* out) {
@@ -86,31 +92,18 @@ Status ReadAddresses(const Configuration& conf, ResourceManagerServerOptions* ou
   return Status::Ok();
 }
 
-StatusOr<std::unique_ptr<RpcServer>> StartRpc(ResourceManager* core, const HostPort& address,
-                                              std::vector<RpcProtocol> protocols,
-                                              TokenVerifier verifier, ProxyAuthorizer proxies,
-                                              GroupMapping* groups, Executor* executor) {
-  RpcServerOptions options;
-  options.host = address.host;
-  options.port = address.port;
-  options.io_threads = 1;
-  options.reply_gate = [core](std::function<void(Status)> release) {
-    core->WhenDurable(std::move(release));
-  };
-  options.token_verifier = std::move(verifier);
-  options.proxy_authorizer = std::move(proxies);
-  // A look-up of groups may hang, so only the calls that check an access list wait for it.
-  for (const RpcProtocol& protocol : protocols) {
-    for (const auto& [name, method] : protocol.methods()) options.without_groups.insert(name);
+// A look-up of groups may hang, so only the calls that check an access list wait for it.
+std::set<std::string, std::less<>> MethodsWithoutGroups(
+    const std::vector<GuardedProtocol>& protocols) {
+  std::set<std::string, std::less<>> names;
+  for (const GuardedProtocol& guarded : protocols) {
+    for (const auto& [name, method] : guarded.protocol.methods()) names.insert(name);
   }
   for (const char* name :
        {"submitApplication", "forceKillApplication", "getQueueUserAcls", "refreshQueues"}) {
-    options.without_groups.erase(name);
+    names.erase(name);
   }
-  auto server = std::make_unique<RpcServer>(std::move(options), groups, executor);
-  for (RpcProtocol& protocol : protocols) server->Add(std::move(protocol));
-  RETURN_IF_ERROR(server->Start());
-  return server;
+  return names;
 }
 
 Status AwaitFirstTerm(ResourceManagerRole* role) {
@@ -215,16 +208,29 @@ struct ResourceManagerServer::Parts {
                    link.HangUp();
                    gate.RoleChanged();
                  }}),
-        gate(options.peers, &core, &role, &timer, &pool) {
+        gate(options.peers,
+             security != nullptr ? security->identity()
+                                 : RpcIdentity{.user = options.core.superuser},
+             &core, &role, &timer, &pool) {
     link.Attach(&core);
   }
 
+  Status StartJobTokens(const Configuration& conf);
+  StatusOr<std::unique_ptr<RpcServer>> StartRpc(const std::string& audit_target,
+                                                const HostPort& address, RpcServerOptions options,
+                                                std::vector<GuardedProtocol> protocols);
+  Status StartClientPort(const ResourceManagerServerOptions& options);
+  Status StartMasterPort(const HostPort& address);
+  Status StartAdminPort(const ResourceManagerServerOptions& options);
+
   const std::shared_ptr<ServerSecurity> security;  // null without secure mode
+  std::unique_ptr<CallGuard> guard;
   RealTimer timer;
   ThreadPool log_thread{"rm-log", 1};
   ThreadPool pool;
-  ThreadPool look_ups;       // of groups, which may hang
-  ThreadPool rack_look_ups;  // likewise
+  ThreadPool slow_calls{"rm-slow-calls", 2};  // They may wait for the NameNode.
+  ThreadPool look_ups;                        // of groups, which may hang
+  ThreadPool rack_look_ups;                   // likewise
   GroupMapping groups;
   RackLookup racks;
   NodeLinkService link;
@@ -232,6 +238,7 @@ struct ResourceManagerServer::Parts {
   LogStorage storage;
   ResourceManagerRole role;
   ActiveGate gate;
+  std::unique_ptr<JobTokens> job_tokens;  // null without secure mode
   MetricsRegistry registry;
   std::vector<MetricsBean> beans;
   std::unique_ptr<GrpcServer> grpc;
@@ -242,6 +249,65 @@ struct ResourceManagerServer::Parts {
   std::unique_ptr<HttpServer> web;
   TimerHandle tick;
 };
+
+Status ResourceManagerServer::Parts::StartJobTokens(const Configuration& conf) {
+  JobTokenOptions options{.conf = conf};
+  ASSIGN_OR_RETURN(options.renew_interval, conf.Get(keys::kJobTokenRenewInterval));
+  options.await_durable = [this] { return gate.AwaitDurable(kTokenLogWait); };
+  job_tokens = std::make_unique<JobTokens>(std::move(options), &core, security.get(), guard.get(),
+                                           Clock::Real(), &timer);
+  return Status::Ok();
+}
+
+StatusOr<std::unique_ptr<RpcServer>> ResourceManagerServer::Parts::StartRpc(
+    const std::string& audit_target, const HostPort& address, RpcServerOptions options,
+    std::vector<GuardedProtocol> protocols) {
+  options.host = address.host;
+  options.port = address.port;
+  options.io_threads = 1;
+  options.reply_gate = std::bind_front(&ResourceManager::WhenDurable, &core);
+  if (!guard->needs_groups()) options.without_groups = MethodsWithoutGroups(protocols);
+  return guard->StartServer(audit_target, std::move(options), std::move(protocols), &groups,
+                            &slow_calls);
+}
+
+Status ResourceManagerServer::Parts::StartClientPort(const ResourceManagerServerOptions& options) {
+  RpcProtocol protocol = MakeApplicationClientProtocol(&core, job_tokens.get());
+  if (security != nullptr) AddTokenMethods(&protocol, security.get(), job_tokens.get());
+  const RpcServerOptions rpc{.proxy_authorizer =
+                                 std::bind_front(&ProxyUsers::Authorize, options.proxy_users)};
+  const GuardedProtocol guarded{kApplicationClientAcl, gate.Guard(std::move(protocol))};
+  ASSIGN_OR_RETURN(clients, StartRpc("ClientRMService", options.client_address, rpc, {guarded}));
+  return Status::Ok();
+}
+
+Status ResourceManagerServer::Parts::StartMasterPort(const HostPort& address) {
+  const RpcServerOptions rpc{.token_verifier = MakeAmRmVerifier(&core)};
+  const GuardedProtocol guarded{kApplicationMasterAcl,
+                                gate.Guard(MakeApplicationMasterProtocol(&core))};
+  ASSIGN_OR_RETURN(masters, StartRpc("ApplicationMasterService", address, rpc, {guarded}));
+  return Status::Ok();
+}
+
+Status ResourceManagerServer::Parts::StartAdminPort(const ResourceManagerServerOptions& options) {
+  queue_file = options.queue_file;
+  const std::vector<GuardedProtocol> protocols = {
+      {kAdministrationAcl, gate.Guard(MakeAdministrationProtocol(&core, queue_file.get()))},
+      {kAdministrationAcl, gate.Guard(MakeNodeDrainProtocol(&core))},
+      {kAdministrationAcl, AnsweredByStandby(MakeQueueFileProtocol(queue_file.get()))},
+      {kHaServiceAcl,
+       AnsweredByStandby(MakeHaServiceProtocol(&role, &core, !options.peers.empty()))}};
+  auto server = StartRpc("AdminService", options.admin_address, {}, protocols);
+  if (server.ok()) {
+    admin = std::move(server).value();
+  } else if (options.admin_is_configured) {
+    return server.status();
+  } else {  // Site files that move the other ports need not know of this one.
+    LOG_WARN("there is no admin port: {}; set {}", server.status().message(),
+             keys::kResourceManagerAdminAddress.name);
+  }
+  return Status::Ok();
+}
 
 ResourceManagerServer::ResourceManagerServer(std::unique_ptr<Parts> parts)
     : parts_(std::move(parts)) {}
@@ -262,38 +328,22 @@ StatusOr<std::unique_ptr<ResourceManagerServer>> ResourceManagerServer::Start(
   if (options.core.web_address.empty()) options.core.web_address = options.web_address.ToString();
 
   ASSIGN_OR_RETURN(auto security, ServerSecurity::Open(options.conf));
+  if (security != nullptr) {
+    options.core.derive_keys = std::bind_front(&ServerSecurity::KeysFor, security);
+    options.core.is_administrator = std::bind_front(&ServerSecurity::IsAdministrator, security);
+  }
   std::unique_ptr<ResourceManagerServer> server(
       new ResourceManagerServer(std::make_unique<Parts>(options, std::move(security))));
   Parts& parts = *server->parts_;
   ResourceManager* core = &parts.core;
-  ASSIGN_OR_RETURN(parts.clients,
-                   StartRpc(
-                       core, options.client_address,
-                       {parts.gate.Guard(MakeApplicationClientProtocol(core))}, nullptr,
-                       [proxies = options.proxy_users](const User& user, const std::string& host) {
-                         return proxies.Authorize(user, host);
-                       },
-                       &parts.groups, &parts.pool));
-  ASSIGN_OR_RETURN(parts.masters, StartRpc(core, options.scheduler_address,
-                                           {parts.gate.Guard(MakeApplicationMasterProtocol(core))},
-                                           MakeAmRmVerifier(core), nullptr, nullptr, &parts.pool));
+  ASSIGN_OR_RETURN(parts.guard, CallGuard::Open(options.conf, parts.security.get(),
+                                                keys::kResourceManagerAuditLogFile,
+                                                "resourcemanager.RMAuditLogger"));
+  if (parts.security != nullptr) RETURN_IF_ERROR(parts.StartJobTokens(options.conf));
+  RETURN_IF_ERROR(parts.StartClientPort(options));
+  RETURN_IF_ERROR(parts.StartMasterPort(options.scheduler_address));
   RETURN_IF_ERROR(parts.storage.Open(secret, options.cluster_secret_file));
-  parts.queue_file = options.queue_file;
-  auto admin = StartRpc(core, options.admin_address,
-                        {parts.gate.Guard(MakeAdministrationProtocol(core, parts.queue_file.get())),
-                         parts.gate.Guard(MakeNodeDrainProtocol(core)),
-                         AnsweredByStandby(MakeHaServiceProtocol(
-                             &parts.role, options.core.superuser, !options.peers.empty())),
-                         AnsweredByStandby(MakeQueueFileProtocol(parts.queue_file.get()))},
-                        nullptr, nullptr, &parts.groups, &parts.pool);
-  if (admin.ok()) {
-    parts.admin = std::move(admin).value();
-  } else if (options.admin_is_configured) {
-    return admin.status();
-  } else {  // Site files that move the other ports need not know of this one.
-    LOG_WARN("there is no admin port: {}; set {}", admin.status().message(),
-             keys::kResourceManagerAdminAddress.name);
-  }
+  RETURN_IF_ERROR(parts.StartAdminPort(options));
   GrpcServices services;
   parts.link.AddTo(&services);
   ASSIGN_OR_RETURN(parts.grpc, GrpcServer::Start({.host = options.link_address.host,
@@ -312,7 +362,8 @@ StatusOr<std::unique_ptr<ResourceManagerServer>> ResourceManagerServer::Start(
   const ClusterSecret* const secret_of_pages = parts.security ? &parts.security->secret() : nullptr;
   AddClusterPages(parts.web.get(), core, options.links);
   AddRestReports(parts.web.get(), core);
-  AddRestChanges(parts.web.get(), core, &parts.groups, options.rest);
+  AddRestChanges(parts.web.get(), {core, parts.job_tokens.get(), parts.guard.get(), &parts.groups},
+                 options.rest);
   parts.gate.Guard(parts.web.get());
   AddGateway(parts.web.get(), options.gateway, secret_of_pages);
   AddBrowserLogin(parts.web.get(), parts.security.get());
@@ -333,6 +384,7 @@ StatusOr<std::unique_ptr<ResourceManagerServer>> ResourceManagerServer::Start(
 void ResourceManagerServer::Stop() {
   if (parts_ == nullptr) return;
   parts_->tick.Cancel();
+  if (parts_->job_tokens != nullptr) parts_->job_tokens->Stop();
   parts_->core.Stop();
   IgnoreError(parts_->gate.AwaitDurable(kLastWriteLimit), "nobody has been promised these changes");
   parts_->log_thread.Stop();
@@ -344,6 +396,7 @@ void ResourceManagerServer::Stop() {
   if (parts_->grpc != nullptr) parts_->grpc->Stop(kLinkStopLimit);
   parts_->link.Stop();
   parts_->pool.Stop();  // Calls that were held may still wait there.
+  parts_->slow_calls.Stop();
   parts_->beans.clear();
   parts_.reset();
 }

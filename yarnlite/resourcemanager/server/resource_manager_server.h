@@ -43,7 +43,7 @@ struct ResourceManagerServerOptions {
   GroupMappingOptions groups;
   ProxyUsers proxy_users;  // hadoop.proxyuser.*
   SchedulerOptions scheduler;
-  Configuration conf;  // for secure mode
+  Configuration conf;  // for secure mode, hadoop-policy.xml and the audit log
   ResourceManagerOptions core;
 
   static StatusOr<ResourceManagerServerOptions> FromConfiguration(const Configuration& conf);

@@ -66,7 +66,7 @@ class ResourceManagerTest : public testing::Test {
 
   ApplicationSubmission Submission(const std::string& type = "TUSK") {
     ApplicationSubmission submission;
-    submission.id = rm_->NewApplication();
+    submission.id = rm_->NewApplication(alice_);
     submission.name = "test";
     submission.type = type;
     submission.master.commands = {"run-master"};

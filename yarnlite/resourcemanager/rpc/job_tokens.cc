@@ -1,0 +1,227 @@
+#include "yarnlite/resourcemanager/rpc/job_tokens.h"
+
+#include <utility>
+
+#include "common/base/log.h"
+#include "common/rpc/revocation_poller.h"
+#include "common/rpc/token_file.h"
+#include "common/security/digest.h"
+#include "yarnlite/api/text_limits.h"
+#include "yarnlite/wire/tokens.h"
+
+namespace tusk::yarnlite {
+namespace {
+
+constexpr Duration kTokenTick = std::chrono::seconds(1);
+// Submissions wait for a tick, so it leaves the rest to the next one after this time.
+constexpr Duration kTokenTickBudget = std::chrono::milliseconds(500);
+// The driver of a killed job still removes its unfinished output and writes its report.
+constexpr Duration kRevocationDelay = std::chrono::seconds(5);
+constexpr int kRenewalsPerLife = 24;
+constexpr size_t kMaxQueuedTokenCalls = 256;
+
+// The NameNode's own reasons, such as kStandby, would mislead the ResourceManager's clients.
+Status NoJobTokenError(const Status& cause) {
+  const std::string message = "the NameNode has issued no token for the job: " + cause.message();
+  const bool may_pass =
+      cause.code() == Code::kUnavailable || cause.code() == Code::kDeadlineExceeded;
+  return may_pass ? UnavailableError(message, Reason::kRetriable)
+                  : FailedPreconditionError(message, Reason::kYarn);
+}
+
+// Entries keep their services, because the submitter may spell addresses differently than we do.
+void ReplaceClusterTokens(const ServerSecurity& security, const Credentials& job_token,
+                          Credentials* credentials) {
+  for (auto& [alias, token] : credentials->tokens) {
+    if (!IsSignedByCluster(security, token)) continue;
+    const char* const layout =
+        token.kind == kResourceManagerTokenKind ? kResourceManagerTokenKind : kHdfsTokenKind;
+    const Token* const replacement = job_token.FindKind(layout);
+    token.identifier = replacement->identifier;
+    token.password = replacement->password;
+  }
+}
+
+}  // namespace
+
+bool IsSignedByCluster(const ServerSecurity& security, const Token& token) {
+  const StatusOr<TokenIdentity> identity = security.Identify(token.identifier);
+  return identity.ok() && EqualDigests(identity->password, token.password);
+}
+
+JobTokens::JobTokens(JobTokenOptions options, ResourceManager* core, const ServerSecurity* security,
+                     const CallGuard* guard, const Clock* clock, Timer* timer)
+    : options_(std::move(options)),
+      core_(core),
+      security_(security),
+      revocations_(security->revocations()),
+      guard_(guard),
+      clock_(clock) {
+  tick_ = timer->Every(kTokenTick, [this] {
+    if (!tick_is_posted_.exchange(true)) thread_.Post([this] { Tick(); });
+  });
+}
+
+void JobTokens::Stop() {
+  tick_.Cancel();
+  {
+    MutexLock lock(mu_);
+    stopped_ = true;
+  }
+  thread_.Stop();
+}
+
+bool JobTokens::IsStopped() const {
+  MutexLock lock(mu_);
+  return stopped_;
+}
+
+void JobTokens::Post(std::function<Status()> work, Done done) {
+  const Status busy = UnavailableError(
+      "the ResourceManager is stopping, or waits for the NameNode: try again", Reason::kRetriable);
+  MutexLock lock(mu_);
+  if (stopped_ || thread_.queued() >= kMaxQueuedTokenCalls) {
+    lock.Unlock();
+    return done(busy);
+  }
+  thread_.Post([this, busy, work = std::move(work), done = std::move(done)] {
+    done(IsStopped() ? busy : work());
+  });
+}
+
+void JobTokens::Submit(const User& user, ApplicationSubmission submission, Done done) {
+  if (const Status valid = CheckSubmission(submission); !valid.ok()) return done(valid);
+  auto work = [this, user, submission = std::move(submission)] {
+    return SubmitNow(user, submission);
+  };
+  Post(std::move(work), std::move(done));
+}
+
+Status JobTokens::SubmitNow(const User& user, ApplicationSubmission submission) {
+  RETURN_IF_ERROR(core_->CheckMaySubmit(user, submission.id));
+  ASSIGN_OR_RETURN(Credentials credentials, ParseCredentials(submission.master.tokens));
+  ASSIGN_OR_RETURN(const Credentials token, Issue(submission.id, user.name));
+  ReplaceClusterTokens(*security_, token, &credentials);
+  ASSIGN_OR_RETURN(const Credentials entries, TokenFileEntries(options_.conf, token));
+  for (const auto& [alias, entry] : entries.tokens) credentials.tokens[alias] = entry;
+  submission.master.tokens = SerializeCredentials(credentials);
+  return core_->Submit(user, std::move(submission));
+}
+
+void JobTokens::GetMasterCredentials(const User& user, const ApplicationId& id, std::string* image,
+                                     Done done) {
+  const auto work = [this, user, id, image]() -> Status {
+    ASSIGN_OR_RETURN(const VersionedReport answer, core_->Report(user, id));
+    if (answer.report.amrm_token.kind.empty()) {
+      return PermissionDeniedError(
+          id.ToString() + " is not a running, unmanaged application of " + user.name,
+          Reason::kAccessControl);
+    }
+    ASSIGN_OR_RETURN(const Credentials token, Issue(id, user.name));
+    ASSIGN_OR_RETURN(Credentials credentials, TokenFileEntries(options_.conf, token));
+    credentials.secrets[kAttemptKeySecret] =
+        core_->tokens().AttemptKey(answer.report.current_attempt);
+    *image = SerializeCredentials(credentials);
+    return Status::Ok();
+  };
+  Post(work, std::move(done));
+}
+
+StatusOr<Credentials> JobTokens::Issue(const ApplicationId& id, const std::string& owner) {
+  Job& job = jobs_[id];  // Before the call, which may take effect although it fails.
+  job.owner = owner;
+  job.revoke_at.reset();
+  const TokenRequest request{.owner = owner,
+                             .purpose = TokenPurpose::kJob,
+                             .label = id.ToString(),
+                             .life = kRenewalsPerLife * options_.renew_interval};
+  const StatusOr<Credentials> issued = revocations_->registry().Issue(request);
+  if (!issued.ok()) return NoJobTokenError(issued.status());
+  const Token* const token = issued->FindKind(kHdfsTokenKind);
+  if (token == nullptr) return NoJobTokenError(InternalError("its answer is empty"));
+  ASSIGN_OR_RETURN(const TokenClaims claims, ParseTokenClaims(token->identifier));
+  // The registry makes a new token only if the old one is gone, and containers cannot be given it.
+  if (job.claims && *job.claims != claims) Kill(id, "its token was revoked");
+  job.claims = claims;
+  job.renew_at = clock_->Now() + options_.renew_interval;
+  return SignToken(claims, security_->delegation_keys());
+}
+
+void JobTokens::Tick() {
+  const Status result = Reconcile();
+  if (!result.ok() && !last_tick_failed_)
+    LOG_WARN("jobs' tokens are not renewed or revoked for now: {}", result.message());
+  last_tick_failed_ = !result.ok();
+  tick_is_posted_ = false;
+}
+
+Status JobTokens::Reconcile() {
+  const TermInfo term = core_->Term();
+  if (!term.active) return Status::Ok();
+  if (term.start_ms != loaded_term_) {
+    RETURN_IF_ERROR(LoadRegistry());
+    loaded_term_ = term.start_ms;
+  }
+  const TimePoint deadline = clock_->Now() + kTokenTickBudget;
+  const std::map<ApplicationId, std::string> running = core_->LiveApplications();
+  Status result = RevokeEnded(running, deadline);
+  for (const auto& [id, owner] : running) {
+    if (clock_->Now() >= deadline) break;
+    if (const Status renewed = RenewIfDue(id, owner); !renewed.ok()) result = renewed;
+  }
+  return result;
+}
+
+Status JobTokens::LoadRegistry() {
+  ASSIGN_OR_RETURN(const std::vector<TokenRecord> records, revocations_->registry().List({}));
+  jobs_.clear();
+  for (const TokenRecord& record : records) {
+    const StatusOr<ApplicationId> id = ApplicationId::Parse(record.label);
+    if (record.purpose != TokenPurpose::kJob || !id.ok()) continue;
+    jobs_[*id] = {.owner = record.claims.owner, .claims = record.claims};
+  }
+  return Status::Ok();
+}
+
+// Our copy of the registry may be older than the application. So it only prompts us to ask.
+Status JobTokens::RenewIfDue(const ApplicationId& id, const std::string& owner) {
+  const Job& job = jobs_[id];
+  const bool seems_valid =
+      job.claims && revocations_->Check(*job.claims).reason() != Reason::kInvalidToken;
+  if (seems_valid && clock_->Now() < job.renew_at) return Status::Ok();
+  Status renewed = Issue(id, owner).status();
+  if (renewed.ok() || !revocations_->IsRevoked(owner)) return renewed;
+  Kill(id, "its owner " + owner + " was revoked");
+  return Status::Ok();
+}
+
+Status JobTokens::RevokeEnded(const std::map<ApplicationId, std::string>& running,
+                              TimePoint deadline) {
+  const TimePoint now = clock_->Now();
+  std::vector<ApplicationId> due;
+  for (auto& [id, job] : jobs_) {
+    if (running.contains(id)) continue;
+    if (!job.revoke_at) job.revoke_at = now + kRevocationDelay;
+    if (*job.revoke_at <= now) due.push_back(id);
+  }
+  if (due.empty()) return Status::Ok();
+  // An application whose end is not in the log would go on after a failover.
+  RETURN_IF_ERROR(options_.await_durable());
+  for (const ApplicationId& id : due) {
+    const TokenSelection token{.owner = jobs_.at(id).owner, .label = id.ToString()};
+    RETURN_IF_ERROR(revocations_->registry().Revoke(token).status());
+    jobs_.erase(id);
+    if (clock_->Now() >= deadline) break;
+  }
+  return Status::Ok();
+}
+
+void JobTokens::Kill(const ApplicationId& id, const std::string& why) {
+  if (!core_->Terminate(id, "Application " + id.ToString() + " was killed because " + why)) return;
+  guard_->Audit({.user = security_->identity().user,
+                 .operation = kKillOperation,
+                 .target = "DelegationTokenRenewer",
+                 .application = id.ToString()});
+}
+
+}  // namespace tusk::yarnlite

@@ -1,0 +1,82 @@
+#include "yarnlite/resourcemanager/rpc/token_methods.h"
+
+#include "common/rpc/revocation_poller.h"
+#include "common/security/sasl.h"
+#include "proto/hadoop/application_client.pb.h"
+#include "proto/hadoop/security.pb.h"
+#include "yarnlite/wire/convert_yarn.h"
+
+namespace tusk::yarnlite {
+namespace {
+
+namespace common = proto::common;
+using CredentialsRequest = proto::yarn::MasterCredentialsRequestProto;
+using CredentialsResponse = proto::yarn::MasterCredentialsResponseProto;
+
+// The registry's entry for a token whose owner or renewer is the caller.
+StatusOr<TokenRecord> CallersToken(const ServerSecurity& security, const User& caller,
+                                   const Token& token) {
+  if (!IsSignedByCluster(security, token)) return WrongPasswordError();
+  ASSIGN_OR_RETURN(const TokenClaims claims, ParseTokenClaims(token.identifier));
+  if (caller.name != claims.renewer) {
+    RETURN_IF_ERROR(security.CheckOwnerOrAdministrator(caller, claims.owner, "this token"));
+  }
+  const TokenSelection selection{.owner = claims.owner, .sequence = claims.sequence};
+  ASSIGN_OR_RETURN(const auto records, security.revocations()->registry().List(selection));
+  for (const TokenRecord& record : records) {
+    if (record.claims == claims) return record;
+  }
+  return InvalidTokenError(claims, "was revoked or has expired");
+}
+
+void GetMasterCredentials(JobTokens* job_tokens,
+                          const AsyncCall<CredentialsRequest, CredentialsResponse>& call) {
+  const auto finish = [call](const Status& result) { call.Finish(result); };
+  const StatusOr<ApplicationId> id = FromProto(call.request().application_id());
+  if (!id.ok()) return finish(id.status());
+  job_tokens->GetMasterCredentials(call.call().user(), *id, call.response()->mutable_credentials(),
+                                   finish);
+}
+
+}  // namespace
+
+void AddTokenMethods(RpcProtocol* protocol, const ServerSecurity* security, JobTokens* job_tokens) {
+  protocol
+      ->Register<common::GetDelegationTokenRequestProto, common::GetDelegationTokenResponseProto>(
+          "getDelegationToken", [](RpcCall&, const auto&, auto*) {
+            return FailedPreconditionError(
+                "a token cannot be exchanged for another: jobs get theirs at submission, and `tusk "
+                "token issue` makes users' tokens",
+                Reason::kYarn);
+          });
+  // No caller can prolong a token here. The answer is the date on which it ends anyway.
+  protocol->Register<common::RenewDelegationTokenRequestProto,
+                     common::RenewDelegationTokenResponseProto>(
+      "renewDelegationToken",
+      [security](RpcCall& call, const auto& in, auto* out) -> Status {
+        ASSIGN_OR_RETURN(const TokenRecord record,
+                         CallersToken(*security, call.user(), FromProto(in.token())));
+        out->set_newexpirytime(record.expires_ms);
+        return Status::Ok();
+      },
+      RpcRun::kSlow);
+  protocol->Register<common::CancelDelegationTokenRequestProto,
+                     common::CancelDelegationTokenResponseProto>(
+      "cancelDelegationToken",
+      [security](RpcCall& call, const auto& in, auto*) -> Status {
+        ASSIGN_OR_RETURN(const TokenRecord record,
+                         CallersToken(*security, call.user(), FromProto(in.token())));
+        return security->revocations()
+            ->registry()
+            .Revoke({.sequence = record.claims.sequence})
+            .status();
+      },
+      RpcRun::kSlow);
+  protocol->RegisterAsync<CredentialsRequest, CredentialsResponse>(
+      "tuskGetMasterCredentials", std::bind_front(&GetMasterCredentials, job_tokens));
+  protocol->Allow(Access::kUser, {"getDelegationToken"});
+  protocol->Allow(Access::kOwner,
+                  {"renewDelegationToken", "cancelDelegationToken", "tuskGetMasterCredentials"});
+}
+
+}  // namespace tusk::yarnlite
