@@ -31,8 +31,7 @@ class RecoveryTest : public ResourceManagerTest {
   }
   void Start() {
     rm_ = std::make_unique<ResourceManager>(
-        ResourceManagerOptions{.token_secret = "secret", .superuser = "root", .max_completed = 10},
-        std::make_unique<FairScheduler>(SchedulerOptions{}), &clock_, &link_);
+        options_, std::make_unique<FairScheduler>(SchedulerOptions{}), &clock_, &link_);
     role_ = std::make_unique<ResourceManagerRole>(ResourceManagerRole::Dependencies{
         .core = rm_.get(),
         .clock = &clock_,
@@ -89,6 +88,8 @@ class RecoveryTest : public ResourceManagerTest {
     }
   }
 
+  ResourceManagerOptions options_{
+      .token_secret = "secret", .superuser = "root", .max_completed = 10};
   FaultEnv env_;
   int64_t free_bytes_ = INT64_MAX;
   FakeTimer timer_{&clock_};
@@ -387,6 +388,98 @@ TEST_F(RunningRecoveryTest, ADrainOutlastsARestartAndEndsByItself) {
   EXPECT_THAT(link_.sent[2].kills, IsEmpty());
   Pass(5);
   EXPECT_EQ(GrantOnTwo(1, 1).at(0).node, Node(2));
+}
+
+class SecureModeTest : public RecoveryTest {
+ protected:
+  SecureModeTest() {
+    options_.derive_keys = [](std::string_view purpose) {
+      return RollingKeys(ClusterSecret::FromBytes("0123456789abcdef").value(), purpose,
+                         std::chrono::minutes(1));
+    };
+    options_.is_administrator = [](const User& user) { return user.IsIn("supergroup"); };
+  }
+
+  StatusOr<NodeAccepted> RegisterNode(bool secure) {
+    NodeRegistration registration = Registration(1);
+    registration.secure = secure;
+    StatusOr<NodeAccepted> answer = InternalError("no answer");
+    rm_->RegisterNode(registration, "/default-rack", 1,
+                      [&](auto result) { answer = std::move(result); });
+    Settle();
+    return answer;
+  }
+
+  const User bob_{.name = "bob"};
+  const User administrator_{.name = "tutor", .groups = {"supergroup"}};
+};
+
+TEST_F(SecureModeTest, AnIdStaysReservedForItsUserAcrossARestart) {
+  const ApplicationSubmission submission = Submission();
+  ASSERT_TRUE(Acknowledged());
+  Restart();
+  EXPECT_THAT(rm_->Submit(bob_, submission), MessageContains("is not reserved for bob"));
+  EXPECT_OK(rm_->Submit(alice_, submission));
+  EXPECT_OK(rm_->Submit(alice_, submission));
+  EXPECT_THAT(rm_->Submit(bob_, submission), MessageContains("is not reserved for bob"));
+}
+
+TEST_F(SecureModeTest, TheIdOfAForgottenApplicationIsNotUsedAgain) {
+  const ApplicationId first = Submit();
+  ASSERT_TRUE(rm_->Terminate(first, "enough"));
+  for (size_t i = 0; i < options_.max_completed; ++i) rm_->Terminate(Submit(), "enough");
+  ASSERT_TRUE(Acknowledged());
+  Restart();
+  EXPECT_THAT(rm_->CheckMaySubmit(alice_, first), MessageContains("is not reserved for alice"));
+}
+
+TEST_F(SecureModeTest, AnAccessListOfEverybodyLetsNobodyKill) {
+  std::vector<std::string> unread;
+  ASSERT_OK_AND_ASSIGN(const QueueConfig queues,
+                       QueueConfig::Parse({{"root.acl_administer_queue", "*"}}, &unread));
+  ASSERT_OK(rm_->RefreshQueues(queues));
+  const ApplicationId id = Submit();
+  EXPECT_THAT(rm_->Kill(bob_, id, "", ""), MessageContains("MODIFY_APP"));
+  EXPECT_OK(rm_->Kill(administrator_, id, "", ""));
+}
+
+TEST_F(SecureModeTest, KeysRollAndAreDerivedByTheNodeButNotSent) {
+  EXPECT_THAT(RegisterNode(/*secure=*/false), MessageContains("tusk.security.enabled"));
+  ASSERT_OK_AND_ASSIGN(const NodeAccepted accepted, RegisterNode(/*secure=*/true));
+  EXPECT_THAT(accepted.container_key.bytes + accepted.nm_token_key.bytes, IsEmpty());
+  const ApplicationAttemptId attempt = AttemptOf(Submit());
+  Settle();
+  const TokenSecrets on_node(options_.derive_keys, kContainerTokenKind, &clock_);
+  EXPECT_OK(CheckContainerToken(on_node, link_.sent[1].launches.at(0).container_token));
+
+  const Token old_token = rm_->tokens().AmRmToken(attempt);
+  clock_.Advance(std::chrono::weeks(4));
+  EXPECT_NE(rm_->tokens().AmRmToken(attempt), old_token);
+  EXPECT_EQ(VerifyAmRmIdentifier(rm_->tokens().amrm_secrets(), old_token.identifier)->password,
+            old_token.password);
+}
+
+TEST_F(SecureModeTest, OnlyOwnerAndAdministratorsGetATokenForOneDriver) {
+  const ApplicationId id = Submit();
+  const auto admits = [&](const User& user, const ApplicationId& driver) {
+    const Token token = rm_->Report(user, id)->report.client_token;
+    const std::string key = rm_->tokens().AttemptKey(AttemptOf(driver));
+    return VerifyClientIdentifier(key, token.identifier)->password == token.password;
+  };
+  EXPECT_TRUE(admits(alice_, id));
+  EXPECT_TRUE(admits(administrator_, id));
+  EXPECT_FALSE(admits(bob_, id));
+  EXPECT_FALSE(admits(administrator_, Submit()));
+}
+
+TEST_F(SecureModeTest, TerminateAlsoEndsAMasterThatHasUnregistered) {
+  ASSERT_OK(RegisterNode(/*secure=*/true));
+  const ApplicationAttemptId attempt = RunMaster();
+  ASSERT_OK(rm_->FinishMaster(attempt, FinalStatus::kSucceeded, "", ""));
+  EXPECT_TRUE(rm_->Terminate(attempt.application, "revoked"));
+  Settle();
+  EXPECT_THAT(link_.sent[1].ended_applications, ElementsAre(attempt.application));
+  EXPECT_THAT(rm_->LiveApplications(), IsEmpty());
 }
 
 }  // namespace
