@@ -20,7 +20,7 @@ helper=/usr/local/libexec/tusk/bin/tusk-container-executor
 port=$(free_base_port)
 cluster_dirs+=("$cluster")
 chmod 755 "$scratch"
-cd "$scratch"
+cd "$scratch" || exit
 mkdir -m 1777 "$board"
 install -d -o 64001 -g 64001 -m 700 "$home"
 install -o 64001 -m 644 /etc/passwd "$home/exam"
