@@ -38,6 +38,7 @@ tusk_library(
        mapreduce_shuffle
        yarnlite_client
        client
+       common_file_requests
        common_grpc
        common_http
        common_login

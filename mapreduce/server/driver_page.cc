@@ -1,5 +1,7 @@
 #include "mapreduce/server/driver_page.h"
 
+#include <unistd.h>
+
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -11,8 +13,12 @@
 #include "common/concurrent/start_thread.h"
 #include "common/config/engine_keys.h"
 #include "common/config/resource_managers.h"
+#include "common/config/security_keys.h"
 #include "common/config/yarn_keys.h"
+#include "common/http/file_requests.h"
 #include "common/net/own_host.h"
+#include "common/net/socket_owner.h"
+#include "common/security/request_signature.h"
 #include "mapreduce/history/job_page.h"
 #include "mapreduce/rpc/job_codec.h"
 
@@ -41,7 +47,10 @@ std::string UrlOf(const Configuration& configuration, const StatusOr<std::string
 }  // namespace
 
 Status DriverPage::Start(const Configuration& configuration, const ClusterLinks& links,
-                         const std::string& host, const Driver* driver) {
+                         const std::string& host, const Driver* driver,
+                         const std::string& proxy_key) {
+  proxy_key_ = proxy_key;
+  ASSIGN_OR_RETURN(secure_, configuration.Get(keys::kSecureMode));
   ASSIGN_OR_RETURN(file_, configuration.Get(keys::kJobPageFile));
   ASSIGN_OR_RETURN(report_file_, configuration.Get(keys::kJobReportFile));
   ASSIGN_OR_RETURN(const int64_t port, configuration.Get(keys::kJobPagePort));
@@ -52,16 +61,34 @@ Status DriverPage::Start(const Configuration& configuration, const ClusterLinks&
   return Status::Ok();
 }
 
+Status DriverPage::CheckVisitor(const HttpRequest& request) const {
+  if (!proxy_key_.empty()) {
+    const int64_t now_seconds = Clock::Real()->WallMillis() / 1000;
+    return CheckFileRequest(request, /*host_port=*/"", proxy_key_, now_seconds)
+        .WithContext("open this page through the ResourceManager, by the link that the job prints");
+  }
+  if (!secure_) return Status::Ok();
+  // The ResourceManager may run as the same user, and any job can name this address as its own.
+  const bool is_proxy = request.headers.Has(kSignatureHeader);
+  if (!is_proxy && PeerSocketOwner(request.peer, request.local) == ::geteuid()) return Status::Ok();
+  return PermissionDeniedError("this page is for the Unix user who runs the program");
+}
+
 Status DriverPage::Listen(const HostPort& address, const ClusterLinks& links,
                           const Driver* driver) {
+  // A local program has no certificate, and listens on the loopback address.
+  const bool tls = EncryptsTraffic() && !proxy_key_.empty();
   // Visitors get one thread and little memory: the driver has its program to run.
   auto server =
       std::make_unique<HttpServer>(HttpServerOptions{.bind = address,
                                                      .threads = 1,
                                                      .max_body_bytes = 0,
                                                      .max_connections = 64,
-                                                     .send_timeout = std::chrono::seconds(5)});
-  server->Route("GET", "/", Access::kSigned, [driver, links](HttpRequest& request) {
+                                                     .send_timeout = std::chrono::seconds(5),
+                                                     .tls = tls});
+  server->Route("GET", "/", Access::kSigned, [this, driver, links](HttpRequest& request) {
+    if (const Status allowed = CheckVisitor(request); !allowed.ok())
+      return HttpResponse::Error(allowed);
     ProgramDetail detail;
     const ProgramStatus status = driver->Snapshot(&detail);
     return HttpResponse::Html(RenderJobPage(status, detail, Clock::Real()->WallMillis(),
@@ -72,7 +99,7 @@ Status DriverPage::Listen(const HostPort& address, const ClusterLinks& links,
   } catch (const std::system_error& error) {
     return NoThreadError(error);
   }
-  url_ = WebUrl(HostPort{address.host, server->port()}.ToString());
+  url_ = (tls ? "https://" : "http://") + HostPort{address.host, server->port()}.ToString();
   server_ = std::move(server);
   return Status::Ok();
 }

@@ -16,16 +16,21 @@ namespace tusk::mapreduce {
 class DriverPage {
  public:
   // Listens on `host`, as tusk.job.page.port says. Fails only for a key that cannot be read.
+  // In secure mode it admits only the proxy, which signs with `proxy_key`. A local program has no key,
+  // and admits only its own Unix user.
   Status Start(const Configuration& configuration, const ClusterLinks& links,
-               const std::string& host, const Driver* driver);
-  // Returns "http://host:port", or nothing if there is no page.
+               const std::string& host, const Driver* driver, const std::string& proxy_key = "");
+  // Returns the page's own URL, or nothing if there is no page.
   const std::string& url() const { return url_; }
   // Writes tusk.job.page.file, if that is set.
   void Save(const ProgramStatus& last, const ProgramDetail& detail) const;
 
  private:
+  Status CheckVisitor(const HttpRequest& request) const;
   Status Listen(const HostPort& address, const ClusterLinks& links, const Driver* driver);
 
+  bool secure_ = false;
+  std::string proxy_key_;
   std::unique_ptr<HttpServer> server_;
   std::string url_;
   std::string file_;

@@ -87,7 +87,7 @@ Status DriverProcess::Start() {
                                      Clock::Real(), &timer_);
   RETURN_IF_ERROR(page_.Start(environment_.configuration,
                               ClusterLinks::ForYarn(environment_.configuration), environment_.host,
-                              driver_.get()));
+                              driver_.get(), environment_.attempt_key));
   NamePage(0);  // A follower may ask before the registration has returned.
   RETURN_IF_ERROR(StartServers());
   RETURN_IF_ERROR(Register());

@@ -11,7 +11,9 @@ enum Place : uint8_t { kQuery, kCookie, kAuthorization, kRelayTicket, kPlaces };
 constexpr const char* kHeaderOf[kPlaces] = {nullptr, "Cookie", "Authorization", "X-Tusk-Ticket"};
 constexpr char kSignedIdentifier[] = "alice";
 
-ClusterSecret Secret() { return ClusterSecret::FromBytes("the secret of the fuzzer").value(); }
+ClusterSecret Secret() {
+  return ClusterSecret::FromBytes("the secret of the fuzzer").value();
+}
 
 }  // namespace
 

@@ -100,7 +100,7 @@ def wait_for(condition: Callable[[], Any]) -> Any:
 
 SCHEME = urlsplit(tusk("", "pages")).scheme
 DAEMONS = {
-    daemon["name"].split("-")[0]: f"{SCHEME}://{daemon['host']}:{daemon['ports']['http']}"
+    daemon["name"].split("-")[0]: f"{SCHEME}://{daemon['address']}:{daemon['ports']['http']}"
     for daemon in json.loads(tusk("", "cluster", "status", "--json", "--dir", str(CLUSTER)))["daemons"]
 }
 MANAGER = DAEMONS["resourcemanager"]

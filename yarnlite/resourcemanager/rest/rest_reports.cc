@@ -12,6 +12,7 @@
 #include "common/base/text.h"
 #include "yarnlite/resourcemanager/rest/rest_answers.h"
 #include "yarnlite/resourcemanager/web/page_text.h"
+#include "yarnlite/resourcemanager/web/visible_applications.h"
 
 namespace tusk::yarnlite {
 namespace {
@@ -250,7 +251,7 @@ StatusOr<Json> ApplicationsJson(const ResourceManager& core, HttpRequest& reques
   };
   Json all = Json::Array();
   int64_t listed = 0;
-  for (const ApplicationReport& report : core.Applications()) {
+  for (const ApplicationReport& report : VisibleApplications(core, request)) {
     if (listed >= limit) break;
     const std::string_view state = ApplicationStateName(report.state);
     if (Wants(request, "states", state) && Wants(request, "state", state) &&
@@ -269,14 +270,20 @@ StatusOr<Json> ApplicationsJson(const ResourceManager& core, HttpRequest& reques
   return JsonNamed("apps", Json::Object({{"app", std::move(all)}}));
 }
 
+StatusOr<ApplicationReport> ViewedApplication(const ResourceManager& core, HttpRequest& request) {
+  ASSIGN_OR_RETURN(ApplicationReport report, NamedApplication(core, request));
+  RETURN_IF_ERROR(CheckVisitorMayView(core, request, report));
+  return report;
+}
+
 StatusOr<Json> OneApplicationJson(const ResourceManager& core, HttpRequest& request) {
-  ASSIGN_OR_RETURN(const ApplicationReport report, NamedApplication(core, request));
+  ASSIGN_OR_RETURN(const ApplicationReport report, ViewedApplication(core, request));
   return JsonNamed("app", ApplicationJson(core, report));
 }
 
 // The last part of the path names the field.
 StatusOr<Json> ApplicationFieldJson(const ResourceManager& core, HttpRequest& request) {
-  ASSIGN_OR_RETURN(const ApplicationReport report, NamedApplication(core, request));
+  ASSIGN_OR_RETURN(const ApplicationReport report, ViewedApplication(core, request));
   const std::string field = BaseName(request.path);
   if (field == "queue") return JsonNamed(field, report.queue);
   if (field == "priority") return JsonNamed(field, report.priority);
@@ -284,7 +291,7 @@ StatusOr<Json> ApplicationFieldJson(const ResourceManager& core, HttpRequest& re
 }
 
 StatusOr<Json> AttemptsJson(const ResourceManager& core, HttpRequest& request) {
-  ASSIGN_OR_RETURN(const ApplicationReport report, NamedApplication(core, request));
+  ASSIGN_OR_RETURN(const ApplicationReport report, ViewedApplication(core, request));
   ASSIGN_OR_RETURN(const std::vector<AttemptReport> attempts, core.Attempts(report.id));
   const auto convert = [&](const AttemptReport& attempt) { return AttemptJson(core, attempt); };
   return JsonNamed("appAttempts", JsonNamed("appAttempt", Json::ArrayOf(attempts, convert)));
@@ -337,12 +344,13 @@ StatusOr<Json> NodesJson(const ResourceManager& core, HttpRequest& request) {
 }  // namespace
 
 void AddRestReports(HttpServer* server, const ResourceManager* core) {
-  const auto add = [&](const std::string& path, decltype(&InfoJson) make) {
+  const auto add = [&](const std::string& path, decltype(&InfoJson) make,
+                       Access access = Access::kUser) {
     const auto handle = [core, make](HttpRequest& request) -> StatusOr<HttpResponse> {
       ASSIGN_OR_RETURN(const Json json, make(*core, request));
       return HttpResponse::Json(json.Text());
     };
-    server->Route("GET", "/ws/v1/cluster" + path, Access::kUser, RestHandler(handle));
+    server->Route("GET", "/ws/v1/cluster" + path, access, RestHandler(handle));
     // Java's clients ask this first, to learn whether they have to log in.
     server->Route("OPTIONS", "/ws/v1/cluster" + path, Access::kUser,
                   [](HttpRequest&) { return HttpResponse::Empty(); });
@@ -355,11 +363,11 @@ void AddRestReports(HttpServer* server, const ResourceManager* core) {
   add("/nodes/{id}", OneNodeJson);
   add("/appstatistics", StatisticsJson);
   add("/apps", ApplicationsJson);
-  add("/apps/{id}", OneApplicationJson);
-  add("/apps/{id}/appattempts", AttemptsJson);
-  add("/apps/{id}/priority", ApplicationFieldJson);
-  add("/apps/{id}/queue", ApplicationFieldJson);
-  add("/apps/{id}/state", ApplicationFieldJson);
+  add("/apps/{id}", OneApplicationJson, Access::kOwner);
+  add("/apps/{id}/appattempts", AttemptsJson, Access::kOwner);
+  add("/apps/{id}/priority", ApplicationFieldJson, Access::kOwner);
+  add("/apps/{id}/queue", ApplicationFieldJson, Access::kOwner);
+  add("/apps/{id}/state", ApplicationFieldJson, Access::kOwner);
 }
 
 }  // namespace tusk::yarnlite

@@ -360,7 +360,7 @@ StatusOr<std::unique_ptr<ResourceManagerServer>> ResourceManagerServer::Start(
       std::make_unique<HttpServer>(HttpServerOptions{.bind = options.web_address, .threads = 2});
   AddMetricsRoutes(parts.web.get(), &parts.registry);
   const ClusterSecret* const secret_of_pages = parts.security ? &parts.security->secret() : nullptr;
-  AddClusterPages(parts.web.get(), core, options.links);
+  AddClusterPages(parts.web.get(), core, options.links, secret_of_pages);
   AddRestReports(parts.web.get(), core);
   AddRestChanges(parts.web.get(), {core, parts.job_tokens.get(), parts.guard.get(), &parts.groups},
                  options.rest);

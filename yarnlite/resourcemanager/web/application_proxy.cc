@@ -4,12 +4,16 @@
 
 #include <algorithm>
 
+#include "common/http/daemon_page.h"
 #include "common/http/html.h"
 #include "common/http/http_client.h"
+#include "common/httpauth/request_tickets.h"
 #include "common/net/own_host.h"
+#include "common/security/request_signature.h"
 #include "yarnlite/resourcemanager/web/open_requests.h"
 #include "yarnlite/resourcemanager/web/page_text.h"
 #include "yarnlite/resourcemanager/web/tracking_url.h"
+#include "yarnlite/resourcemanager/web/visible_applications.h"
 
 namespace tusk::yarnlite {
 namespace {
@@ -80,10 +84,37 @@ HttpResponse NoAnswer(const PageHeader& header, const ApplicationReport& report,
                 5);
 }
 
+bool LeadsTo(const HostPort& server, const HostPort& address) {
+  if (server.port != address.port) return false;
+  for (const SocketAddress& one : Resolve(server).value_or(std::vector<SocketAddress>())) {
+    if (one.host() == address.host) return true;
+  }
+  return IsThisMachine(server.host) && IsThisMachine(address.host);
+}
+
+StatusOr<HttpResponse> RelayedResponse(HttpClientResponse got, const TrackingUrl& url,
+                                       const std::string& base, bool sandboxed) {
+  // With these statuses a browser would take the body for the next response, without our headers.
+  if (got.status < 200)
+    return DataLossError("its answer has the status " + std::to_string(got.status));
+  if (got.status == 204 || got.status == 205 || got.status == 304) got.body.clear();
+  HttpResponse response = HttpResponse::Text(got.status, std::move(got.body));
+  response.content_type = got.headers.Get("Content-Type");
+  // It comes first, because a gateway passes on only the first policy.
+  if (sandboxed) response.headers.Add("Content-Security-Policy", kPageSandbox);
+  for (const char* name : kAnswerHeaders) {
+    if (got.headers.Has(name)) response.headers.Add(name, std::string(got.headers.Get(name)));
+  }
+  if (got.headers.Has("Location")) {
+    response.headers.Add("Location", url.BehindProxy(got.headers.Get("Location"), base));
+  }
+  return response;
+}
+
 class ApplicationProxy {
  public:
-  ApplicationProxy(const ResourceManager* core, ClusterLinks links)
-      : core_(core), links_(std::move(links)) {}
+  ApplicationProxy(const ResourceManager* core, ClusterLinks links, const ClusterSecret* secret)
+      : core_(core), secret_(secret), links_(std::move(links)) {}
 
   HttpResponse Handle(HttpRequest& request) {
     const auto id = ApplicationId::Parse(request.parameters["id"]);
@@ -91,6 +122,8 @@ class ApplicationProxy {
     const auto found = core_->Report({}, *id);
     if (!found.ok()) return LeadToHistory(request, *id, found.status());
     const ApplicationReport& report = found->report;
+    const Status allowed = CheckVisitorMayView(*core_, request, report);
+    if (!allowed.ok()) return ErrorPage(Header(request), allowed);
     if (!IsFinal(report.state) && report.state != ApplicationState::kRunning) {
       return Notice(
           Header(request), 200, report,
@@ -113,6 +146,18 @@ class ApplicationProxy {
   }
 
  private:
+  bool secure() const { return secret_ != nullptr; }
+
+  std::string HistoryUrlOf(const ApplicationId& id) const {
+    return WebUrl(core_->options().history_address) + "/jobhistory/job/" + id.ToString();
+  }
+
+  // The pages of other history servers do not expect to stand behind a proxy.
+  bool IsInOurHistory(const ApplicationReport& report) const {
+    return IsFinal(report.state) &&
+           (report.type == kTuskApplicationType || (secure() && report.type == "MAPREDUCE"));
+  }
+
   PageHeader Header(const HttpRequest& request) const {
     return links_.Header(request, ClusterPart::kJobs);
   }
@@ -124,18 +169,21 @@ class ApplicationProxy {
     report.id = id;
     report.type = "TUSK";
     report.state = ApplicationState::kFinished;
-    report.original_tracking_url =
-        core_->options().history_address + "/jobhistory/job/" + id.ToString();
+    report.original_tracking_url = HistoryUrlOf(id);
     const bool earlier = id.cluster_timestamp < core_->options().start_ms;
     return earlier && HasOwnPage(report) ? Lead(request, report) : HttpResponse::Error(unknown);
   }
 
   HttpResponse Lead(const HttpRequest& request, const ApplicationReport& report) {
-    const TrackingUrl url = *TrackingUrl::Parse(report.original_tracking_url);
+    // An address that the job has chosen must not get the visitor's ticket.
+    const bool sends_ticket = secure() && IsInOurHistory(report);
+    const auto parsed =
+        TrackingUrl::Parse(sends_ticket ? HistoryUrlOf(report.id) : report.original_tracking_url);
+    if (!parsed.has_value()) return ToAttempts(report);
+    const TrackingUrl& url = *parsed;
     const std::string base = "/proxy/" + report.id.ToString();
     const std::string rest = RestOf(request, report.id.ToString());
-    // The pages of other history servers do not expect to stand behind a proxy.
-    if (url.https || (IsFinal(report.state) && report.type != "TUSK")) {
+    if ((url.https && !secure()) || (IsFinal(report.state) && !IsInOurHistory(report))) {
       return HttpResponse::Redirect(url.Below(rest).ToString(), 302);
     }
     // Relative links need the slash.
@@ -156,8 +204,11 @@ class ApplicationProxy {
   StatusOr<HttpResponse> Relay(const HttpRequest& request, const ApplicationReport& report,
                                TrackingUrl url, const std::string& base,
                                const std::string& rest) const {
+    const std::string host_name = url.server.host;
     // The name is looked up only once, so the address that was checked is the one that is used.
     ASSIGN_OR_RETURN(url.server.host, AllowedAddress(url.server));
+    if (secure() && !IsFinal(report.state))
+      RETURN_IF_ERROR(CheckNotAnothersPage(report, url.server));
     TrackingUrl page = url.Below(rest);
     HttpClientRequest ask{.server = url.server, .target = page.Target()};
     for (const char* name : kRequestHeaders) {
@@ -171,8 +222,12 @@ class ApplicationProxy {
                        .timeout = 30s,
                        .source_address = SourceFor(url.server.host),
                        .max_body_bytes = kMaxAnswerBytes,
-                       .answer_timeout = 30s});
-    ASSIGN_OR_RETURN(HttpClientResponse got, client.Send(ask));
+                       .answer_timeout = 30s,
+                       .tls = url.https,
+                       // A job has no certificate of the cluster's.
+                       .checks_certificate = IsFinal(report.state),
+                       .certificate_host = host_name});
+    ASSIGN_OR_RETURN(HttpClientResponse got, client.Send(Signed(ask, request, report)));
     // Servers redirect /ui to /ui/. Behind the proxy both have one address, and a browser would go
     // round in circles.
     const std::string moved = url.BehindProxy(got.headers.Get("Location"), base);
@@ -180,17 +235,37 @@ class ApplicationProxy {
         moved.substr(0, moved.find('?')) == base + "/") {
       page.path += '/';
       ask.target = page.Target();
-      ASSIGN_OR_RETURN(got, client.Send(ask));
+      ASSIGN_OR_RETURN(got, client.Send(Signed(ask, request, report)));
     }
-    HttpResponse response = HttpResponse::Text(got.status, std::move(got.body));
-    response.content_type = got.headers.Get("Content-Type");
-    for (const char* name : kAnswerHeaders) {
-      if (got.headers.Has(name)) response.headers.Add(name, std::string(got.headers.Get(name)));
+    return RelayedResponse(std::move(got), url, base, /*sandboxed=*/secure());
+  }
+
+  HttpClientRequest Signed(HttpClientRequest ask, const HttpRequest& visit,
+                           const ApplicationReport& report) const {
+    if (!secure()) return ask;
+    if (IsInOurHistory(report)) {
+      AddRelayTicket(*secret_, visit, ask.server, ask.target, &ask.headers);
+      return ask;
     }
-    if (got.headers.Has("Location")) {
-      response.headers.Add("Location", url.BehindProxy(got.headers.Get("Location"), base));
+    const std::string key = core_->tokens().AttemptKey(report.current_attempt);
+    const SignedRequest fields{.method = ask.method,
+                               .path = ask.target,
+                               .unix_seconds = Clock::Real()->WallMillis() / 1000};
+    ask.headers.Add(kSignatureHeader, SignRequest(key, fields));
+    ask.headers.Add(kSignatureTimeHeader, std::to_string(fields.unix_seconds));
+    return ask;
+  }
+
+  // Stock masters trust whatever comes from our address. We cannot tell which of two is lying.
+  Status CheckNotAnothersPage(const ApplicationReport& report, const HostPort& address) const {
+    for (const ApplicationReport& other : core_->Applications()) {
+      if (other.user == report.user || IsFinal(other.state)) continue;
+      const auto url = TrackingUrl::Parse(other.original_tracking_url);
+      if (!url.has_value() || !LeadsTo(url->server, address)) continue;
+      return PermissionDeniedError(other.id.ToString() + " of " + other.user +
+                                   " has registered the same address: tell an administrator");
     }
-    return response;
+    return Status::Ok();
   }
 
   StatusOr<std::string> AllowedAddress(const HostPort& server) const {
@@ -219,6 +294,7 @@ class ApplicationProxy {
   }
 
   const ResourceManager* const core_;
+  const ClusterSecret* const secret_;
   const ClusterLinks links_;
   OpenRequests open_requests_;
 };
@@ -244,9 +320,9 @@ std::string FailureLogUrl(const ResourceManager& core, const ApplicationReport& 
   return master_log;
 }
 
-void AddApplicationProxy(HttpServer* server, const ResourceManager* core,
-                         const ClusterLinks& links) {
-  const auto proxy = std::make_shared<ApplicationProxy>(core, links);
+void AddApplicationProxy(HttpServer* server, const ResourceManager* core, const ClusterLinks& links,
+                         const ClusterSecret* secret) {
+  const auto proxy = std::make_shared<ApplicationProxy>(core, links, secret);
   server->RouteRelay("GET", "/proxy/{id}/{rest*}", Access::kOwner,
                      [proxy](HttpRequest& request) { return proxy->Handle(request); });
   // AmIpFilter sends those here who came to a master directly.

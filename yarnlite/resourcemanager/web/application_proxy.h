@@ -5,6 +5,9 @@
 // no redirect is followed, but for the one that adds a slash to the registered path. After the end,
 // the way leads to the history page that the master named, or to that of a killed job of Tusk's.
 //
+// In secure mode a page is for its owner and the administrators, and is sandboxed. Requests to a master
+// are signed with its attempt's key. Only the configured history server is told who the visitor is.
+//
 // Threads: requests run on the server's relay threads; one master or history server gets a third
 //          of them at most.
 // Life:    `core` outlives the server.
@@ -16,6 +19,7 @@
 
 #include "common/http/cluster_links.h"
 #include "common/http/http_server.h"
+#include "common/security/cluster_secret.h"
 #include "yarnlite/resourcemanager/resource_manager.h"
 
 namespace tusk::yarnlite {
@@ -24,8 +28,9 @@ namespace tusk::yarnlite {
 inline constexpr const char* kPageSandbox =
     "sandbox allow-scripts allow-forms allow-downloads allow-popups";
 
-void AddApplicationProxy(HttpServer* server, const ResourceManager* core,
-                         const ClusterLinks& links);
+// `secret` is null without secure mode.
+void AddApplicationProxy(HttpServer* server, const ResourceManager* core, const ClusterLinks& links,
+                         const ClusterSecret* secret);
 
 // Returns false where the proxy would only lead back to the ResourceManager's own page.
 bool HasOwnPage(const ApplicationReport& report);

@@ -23,6 +23,13 @@ class ApplicationProxyTest : public ResourceManagerTest {
     master_.Route("GET", "/{path*}", Access::kPublic, [this](HttpRequest& request) {
       if (request.path == "/moved") return HttpResponse::Redirect(master_url() + "/jobs/", 302);
       if (request.path == "/ui") return HttpResponse::Redirect("/ui/", 302);
+      if (request.path == "/headers") {
+        HttpResponse response;
+        for (const auto& [name, value] : request.headers.fields()) response.body += name + " ";
+        response.headers.Add("Set-Cookie", "a=b");
+        response.headers.Add("Content-Security-Policy", "img-src *");
+        return response;
+      }
       if (request.path == "/frozen") {
         frozen_.count_down();
         thaw_.wait();
@@ -30,7 +37,7 @@ class ApplicationProxyTest : public ResourceManagerTest {
       return HttpResponse::Text(200, request.target + std::string(request.headers.Get("Cookie")));
     });
     ASSERT_OK(master_.Start());
-    AddClusterPages(&web_, rm_.get(), ClusterLinks());
+    AddClusterPages(&web_, rm_.get(), ClusterLinks(), secret_ ? &*secret_ : nullptr);
     ASSERT_OK(web_.Start());
     ApplicationSubmission submission = Submission();
     submission.unmanaged = true;
@@ -44,9 +51,11 @@ class ApplicationProxyTest : public ResourceManagerTest {
   HttpClientResponse Ask(const std::string& target, const std::string& method = "GET") {
     HttpClientRequest request{method, {"127.0.0.1", web_.port()}, target};
     request.headers.Add("Cookie", "private");
+    request.headers.Add("Authorization", "Bearer private");
     return HttpClient().Send(request).value();
   }
 
+  std::optional<ClusterSecret> secret_;
   std::latch frozen_{kOpenRequests};
   std::latch thaw_{1};
   HttpServer master_{{.threads = kOpenRequests}};
@@ -54,6 +63,34 @@ class ApplicationProxyTest : public ResourceManagerTest {
   ApplicationId id_;
   std::string base_;
 };
+
+class SecureProxyTest : public ApplicationProxyTest {
+ protected:
+  SecureProxyTest() {
+    secret_ = ClusterSecret::FromBytes("the secret of this test").value();
+    AddNode(1);
+  }
+};
+
+TEST_F(SecureProxyTest, AMasterGetsNoLoginAndItsPageIsSandboxed) {
+  const HttpClientResponse page = Ask(base_ + "/headers");
+  EXPECT_EQ(page.body, "Host X-Forwarded-Host X-Tusk-Signature X-Tusk-Time ");
+  EXPECT_FALSE(page.headers.Has("Set-Cookie"));
+  EXPECT_EQ(page.headers.Get("Content-Security-Policy"), kPageSandbox);
+}
+
+TEST_F(SecureProxyTest, ATrackingUrlDoesNotOpenAnotherUsersPage) {
+  const User mallory{.name = "mallory"};
+  ApplicationSubmission submission = Submission();
+  submission.unmanaged = true;
+  ASSERT_OK(rm_->Submit(mallory, submission));
+  const std::string alias = "http://localhost:" + std::to_string(master_.port());
+  ASSERT_OK(rm_->RegisterMaster(AttemptOf(submission.id), {"127.0.0.1", 1, alias}));
+  const std::string page = "/proxy/" + submission.id.ToString() + "/";
+  EXPECT_THAT(Ask(page).body, HasSubstr("of alice has registered the same address"));
+  ASSERT_OK(rm_->Kill(alice_, id_, "", ""));
+  EXPECT_EQ(Ask(page).body, "/");
+}
 
 TEST_F(ApplicationProxyTest, PathAndQueryGoToTheMasterAndRedirectsStayBehindTheProxy) {
   AddNode(1);

@@ -8,9 +8,10 @@
 
 namespace tusk::yarnlite {
 
-void AddClusterPages(HttpServer* server, const ResourceManager* core, const ClusterLinks& links) {
+void AddClusterPages(HttpServer* server, const ResourceManager* core, const ClusterLinks& links,
+                     const ClusterSecret* secret) {
   AddOverviewPages(server, core, links);
-  AddApplicationProxy(server, core, links);
+  AddApplicationProxy(server, core, links, secret);
 }
 
 std::vector<MetricsBean> AddClusterBeans(MetricsRegistry* registry, const ResourceManager* core) {

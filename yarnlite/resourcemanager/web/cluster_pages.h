@@ -6,12 +6,14 @@
 #include "common/http/cluster_links.h"
 #include "common/http/http_server.h"
 #include "common/metrics/registry.h"
+#include "common/security/cluster_secret.h"
 #include "yarnlite/resourcemanager/resource_manager.h"
 
 namespace tusk::yarnlite {
 
-// The routes of overview_pages.h and application_proxy.h.
-void AddClusterPages(HttpServer* server, const ResourceManager* core, const ClusterLinks& links);
+// The routes of overview_pages.h and application_proxy.h. `secret` is null without secure mode.
+void AddClusterPages(HttpServer* server, const ResourceManager* core, const ClusterLinks& links,
+                     const ClusterSecret* secret = nullptr);
 
 // The beans ClusterMetrics and QueueMetrics, with Hadoop's attribute names.
 std::vector<MetricsBean> AddClusterBeans(MetricsRegistry* registry, const ResourceManager* core);

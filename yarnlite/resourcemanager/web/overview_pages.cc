@@ -11,6 +11,7 @@
 #include "yarnlite/resourcemanager/web/application_proxy.h"
 #include "yarnlite/resourcemanager/web/page_text.h"
 #include "yarnlite/resourcemanager/web/queue_page.h"
+#include "yarnlite/resourcemanager/web/visible_applications.h"
 
 namespace tusk::yarnlite {
 namespace {
@@ -65,8 +66,9 @@ Html ClusterTiles(const ResourceManager& core) {
                     {"Who has what", HtmlLink("/cluster/scheduler", "Queues")}});
 }
 
-HttpResponse JobsPage(const ResourceManager& core, const PageHeader& header) {
-  const std::vector<ApplicationReport> reports = core.Applications();
+HttpResponse JobsPage(const ResourceManager& core, const HttpRequest& request,
+                      const PageHeader& header) {
+  const std::vector<ApplicationReport> reports = VisibleApplications(core, request);
   std::vector<JobRow> rows;
   rows.reserve(reports.size());
   for (const ApplicationReport& report : std::views::reverse(reports)) {
@@ -134,12 +136,14 @@ Html AttemptTables(const ResourceManager& core, const ApplicationReport& report,
          HtmlRecords({"Container", "Worker", "Memory", "Cores"}, containers, "None is running.");
 }
 
-HttpResponse ApplicationPage(const ResourceManager& core, const PageHeader& header,
-                             const std::string& text) {
+HttpResponse ApplicationPage(const ResourceManager& core, const HttpRequest& request,
+                             const PageHeader& header, const std::string& text) {
   const auto id = ApplicationId::Parse(text);
   if (!id.ok()) return ErrorPage(header, id.status());
   const auto found = core.Report({}, *id);
   if (!found.ok()) return ErrorPage(header, found.status());
+  const Status allowed = CheckVisitorMayView(core, request, found->report);
+  if (!allowed.ok()) return ErrorPage(header, allowed);
   const auto attempts = core.Attempts(*id);
   if (!attempts.ok()) return ErrorPage(header, attempts.status());
   const ApplicationReport& report = found->report;
@@ -161,7 +165,7 @@ HttpResponse ApplicationPage(const ResourceManager& core, const PageHeader& head
 void AddOverviewPages(HttpServer* server, const ResourceManager* core, const ClusterLinks& links) {
   for (const char* path : {"/", "/cluster"}) {
     server->Route("GET", path, Access::kUser, [core, links](HttpRequest& request) {
-      return JobsPage(*core, links.Header(request, ClusterPart::kJobs));
+      return JobsPage(*core, request, links.Header(request, ClusterPart::kJobs));
     });
   }
   server->Route("GET", "/cluster/nodes", Access::kUser, [core, links](HttpRequest& request) {
@@ -169,10 +173,11 @@ void AddOverviewPages(HttpServer* server, const ResourceManager* core, const Clu
                        links.DatanodesUrl(request));
   });
   server->Route("GET", "/cluster/scheduler", Access::kUser, [core, links](HttpRequest& request) {
-    return QueuePage(*core, links.Header(request, ClusterPart::kJobs), ClusterTiles(*core));
+    return QueuePage(*core, request, links.Header(request, ClusterPart::kJobs),
+                     ClusterTiles(*core));
   });
   server->Route("GET", "/cluster/app/{id}", Access::kOwner, [core, links](HttpRequest& request) {
-    return ApplicationPage(*core, links.Header(request, ClusterPart::kJobs),
+    return ApplicationPage(*core, request, links.Header(request, ClusterPart::kJobs),
                            request.parameters["id"]);
   });
 }

@@ -2,6 +2,7 @@
 
 #include "common/base/quantity.h"
 #include "yarnlite/resourcemanager/web/page_text.h"
+#include "yarnlite/resourcemanager/web/visible_applications.h"
 
 namespace tusk::yarnlite {
 namespace {
@@ -26,10 +27,11 @@ void AddQueueRows(const QueueInfo& queue, std::vector<HtmlCells>* queues,
   for (const QueueInfo& child : queue.children) AddQueueRows(child, queues, users);
 }
 
-std::vector<HtmlCells> LiveApplicationRows(const ResourceManager& core) {
+std::vector<HtmlCells> LiveApplicationRows(const ResourceManager& core,
+                                           const HttpRequest& request) {
   constexpr std::string_view kWaiting = "Waiting: ";  // It begins the diagnostics' last line.
   std::vector<HtmlCells> rows;
-  for (const ApplicationReport& report : core.Applications()) {
+  for (const ApplicationReport& report : VisibleApplications(core, request)) {
     if (IsFinal(report.state)) continue;
     const size_t at = report.diagnostics.rfind(kWaiting);
     const std::string why =
@@ -43,7 +45,8 @@ std::vector<HtmlCells> LiveApplicationRows(const ResourceManager& core) {
 
 }  // namespace
 
-HttpResponse QueuePage(const ResourceManager& core, const PageHeader& header, const Html& top) {
+HttpResponse QueuePage(const ResourceManager& core, const HttpRequest& request,
+                       const PageHeader& header, const Html& top) {
   const auto root = core.Queue("root", /*with_applications=*/false);
   if (!root.ok()) return ErrorPage(header, root.status());
   std::vector<HtmlCells> queues;
@@ -61,7 +64,7 @@ HttpResponse QueuePage(const ResourceManager& core, const PageHeader& header, co
                       "Nobody is using the cluster.");
   body += HtmlHeading("Jobs");
   body += HtmlRecords({"Job", "ID", "User", "Queue", "Holds", "Why it waits"},
-                      LiveApplicationRows(core), "No job is running or waiting.");
+                      LiveApplicationRows(core, request), "No job is running or waiting.");
   return HttpResponse::Html(HtmlPage(header, "Queues", body));
 }
 

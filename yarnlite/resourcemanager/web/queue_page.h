@@ -7,6 +7,7 @@
 namespace tusk::yarnlite {
 
 // `top` stands above the tables.
-HttpResponse QueuePage(const ResourceManager& core, const PageHeader& header, const Html& top);
+HttpResponse QueuePage(const ResourceManager& core, const HttpRequest& request,
+                       const PageHeader& header, const Html& top);
 
 }  // namespace tusk::yarnlite
