@@ -3,6 +3,7 @@
 
 import argparse
 import hashlib
+import runpy
 import shutil
 import subprocess
 import tempfile
@@ -13,23 +14,7 @@ import staged_tree
 
 DEBIAN = Path(__file__).resolve().parent / "debian"
 HELPER_SETTINGS = "tusk-container-executor.conf"
-UNIT = {"options": "", "needs": "", "slice": "system.slice", "kill_mode": "mixed", "restart_seconds": "5"}
-# Keys stand in a unit and not in a site file where replacing or keeping the site files must not lose them.
-UNIT_DIFFERENCES = {
-    # A dead master leaves a guard that gives its votes back, which "mixed" would kill at once.
-    "namenode": {"kill_mode": "control-group"},
-    # By default its state lies below hadoop.tmp.dir, and has to outlast a reboot.
-    "resourcemanager": {"kill_mode": "control-group", "options": " -D hadoop.tmp.dir=/var/lib/tusk"},
-    # Its containers outlive it, and the ResourceManager waits only 10 s for one that has crashed.
-    "nodemanager": {
-        "kill_mode": "process",
-        "restart_seconds": "1",
-        "needs": "Requires=tusk-containers.service\nAfter=tusk-containers.service\n",
-        "slice": "tusk.slice",
-        "options": " -D tusk.nodemanager.container-executor=/usr/lib/tusk/bin/tusk-container-executor"
-        " -D tusk.nodemanager.cgroup=/sys/fs/cgroup/tusk.slice/tusk-containers.service",
-    },
-}
+SETUP = staged_tree.ROOT / "python/tusk/_setup"  # `tusk setup` gives the wheel the same units and site files.
 
 
 def write(path: Path, text: str, mode: int = 0o644) -> None:
@@ -43,19 +28,15 @@ def filled(template: str, **values: object) -> str:
 
 
 def add_units(root: Path) -> None:
-    """Adds a unit for each daemon, and one for the containers."""
-    units = root / "usr/lib/systemd/system"
-    for link in (root / "usr/bin").glob("tusk-*"):
-        daemon = link.name.removeprefix("tusk-")
-        settings = UNIT | UNIT_DIFFERENCES.get(daemon, {})
-        write(units / f"{link.name}.service", filled("daemon.service.in", daemon=daemon, **settings))
-    write(units / "tusk-containers.service", (DEBIAN / "tusk-containers.service").read_text())
+    unit_files = runpy.run_path(str(SETUP / "units.py"))["unit_files"]
+    for name, text in unit_files("/usr/bin", "/usr/lib/tusk/bin/tusk-container-executor").items():
+        write(root / "usr/lib/systemd/system" / name, text)
 
 
 def add_system_files(root: Path) -> None:
     """Adds the units and the site files, and moves what Debian keeps elsewhere."""
     add_units(root)
-    for file in (DEBIAN / "etc").iterdir():
+    for file in (SETUP / "system/etc").iterdir():
         write(root / "etc/tusk" / file.name, file.read_text())
     write(root / "usr/lib/tusk/bin" / HELPER_SETTINGS, (DEBIAN / HELPER_SETTINGS).read_text())
     write(root / "usr/lib/python3/dist-packages/tusk.pth", "/usr/lib/tusk/python\n")

@@ -6,6 +6,7 @@
 
 #include "common/base/text.h"
 #include "common/config/key_suffix.h"
+#include "common/config/security_keys.h"
 
 namespace tusk {
 namespace {
@@ -98,6 +99,13 @@ std::string ValueWarning(const std::string& name, const std::string& value) {
   return "has no effect: " + std::string(unread->instead);
 }
 
+// Whether this setting only tells stock clients what tusk.security.encryption does.
+bool DescribesEncryption(const std::string& name, const std::string& value) {
+  if (name == "hadoop.rpc.protection") return value == "privacy";
+  if (name == "dfs.http.policy") return value == "HTTPS_ONLY";
+  return name == "dfs.encrypt.data.transfer" || name.starts_with("dfs.namenode.https-address");
+}
+
 // The same for a key with a suffix.
 std::string SuffixWarning(const SuffixedKey& key) {
   if (key.base == "dfs.client.failover.proxy.provider") return "";  // Java's clients need it.
@@ -131,7 +139,9 @@ std::string SuffixWarning(const SuffixedKey& key) {
 std::vector<std::string> SiteWarnings(const Configuration& configuration) {
   std::vector<std::string> warnings;
   const std::vector<SuffixedKey> suffixed = SuffixedKeys(configuration);
+  const bool encrypts = configuration.Get(keys::kEncryption).value_or(false);
   for (const auto& [name, value] : configuration.All()) {
+    if (encrypts && DescribesEncryption(name, value)) continue;
     const auto key = std::ranges::find(suffixed, name, &SuffixedKey::name);
     const std::string warning =
         key == suffixed.end() ? ValueWarning(name, value) : SuffixWarning(*key);

@@ -40,6 +40,7 @@
 #include "namenode/server/token_monitor.h"
 #include "namenode/server/trash_emptier.h"
 #include "namenode/server/unix_login_server.h"
+#include "namenode/web/join_route.h"
 #include "namenode/web/namenode_beans.h"
 #include "namenode/web/namenode_pages.h"
 
@@ -489,6 +490,7 @@ class NamenodeServer::Parts final : public LogGate {
                             .rpc_address = options_.rpc_address.ToString(),
                             .started_ms = started_ms_,
                             .load_ms = loaded_ms_ - started_ms_};
+    if (security_ != nullptr) AddJoinRoute(http_.get(), options_.configuration, security_.get());
     beans_ = std::make_unique<NamenodeBeans>(view, &registry_);
     AddMetricsRoutes(http_.get(), &registry_);
     AddNamenodePages(http_.get(), view, options_.web, options_.links);

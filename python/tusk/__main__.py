@@ -14,9 +14,10 @@ sys.path.insert(0, os.path.dirname(package))
 if "SUDO_USER" in os.environ:
     sys.dont_write_bytecode = True  # The installation's owner could not remove root's files.
 
-if sys.argv[1:2] in (["install"], ["uninstall"], ["isolate"], ["lab"]):
+command = "".join(sys.argv[1:2])
+if command in ("install", "uninstall", "isolate", "lab", "setup", "users", "login", "logout", "env"):
     from tusk._setup.main import main
-elif sys.argv[1:2] in (["dfs"], ["distcp"]):
+elif command in ("dfs", "distcp"):
     from tusk._s3.main import main
 else:
     from tusk._commands.main import main

@@ -29,7 +29,14 @@ def home() -> str:
 
 def configuration_folder() -> str:
     """Returns the folder in which Tusk's commands look for their configuration."""
-    return os.environ.get("TUSK_CONF_DIR") or os.environ.get("HADOOP_CONF_DIR") or "/etc/tusk"
+    if named := os.environ.get("TUSK_CONF_DIR") or os.environ.get("HADOOP_CONF_DIR"):
+        return named
+    return login_folder() if os.path.exists(os.path.join(login_folder(), "core-site.xml")) else "/etc/tusk"
+
+
+def login_folder() -> str:
+    """Returns the configuration folder that `tusk login` writes."""
+    return os.path.join(data_folder(), "login")
 
 
 def cluster_configuration() -> str | None:

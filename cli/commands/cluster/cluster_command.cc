@@ -309,6 +309,18 @@ StatusOr<ClusterOptions> StartOptions(const ClusterArguments& arguments) {
   return options;
 }
 
+// The cluster is of use without them, for instance in safe mode.
+void MakeFirstDirectories(const ClusterArguments& arguments, const ClusterOptions& options) {
+  const auto warn = [](const char* which, const Status& made) {
+    if (made.ok()) return;
+    std::fprintf(stderr, "tusk cluster: warning: no %s directory: %s\n", which,
+                 made.message().c_str());
+  };
+  ClusterProbe probe(options);
+  if (arguments.is_default || arguments.lesson) warn("home", probe.MakeUsualDirectories());
+  if (IsTurnedOn(options, keys::kSecureMode)) warn("staging", probe.MakeStagingDirectory());
+}
+
 int RunStart(const ClusterArguments& arguments) {
   const TimePoint begin = Clock::Real()->Now();
   const auto options = StartOptions(arguments);
@@ -319,12 +331,7 @@ int RunStart(const ClusterArguments& arguments) {
   if (!started.ok()) return Fail("tusk cluster", started);
   if (arguments.dir == OwnClusterDir()) LeaveLastLab();
   if (!lab.empty() && !arguments.lesson) SayThatLabRuns(lab);  // `tusk lab` passes --lesson.
-  if ((arguments.is_default || arguments.lesson) && arguments.target.empty()) {
-    if (const Status made = ClusterProbe(*options).MakeUsualDirectories(); !made.ok()) {
-      std::fprintf(stderr, "tusk cluster: warning: no home directory: %s\n",
-                   made.message().c_str());
-    }
-  }
+  if (arguments.target.empty()) MakeFirstDirectories(arguments, *options);
   if (arguments.json || !arguments.target.empty()) return RunStatus(arguments);
   const auto status = LocalCluster::GetStatus(arguments.dir, arguments.target);
   if (!status.ok()) return Fail("tusk cluster", status.status());
@@ -336,7 +343,9 @@ int RunStart(const ClusterArguments& arguments) {
     if (daemon.left_out) {
       std::printf("  %s not started: another program has its port\n", daemon.spec.name.c_str());
     } else if (daemon.spec.name == "resourcemanager") {  // Its page leads to all the others.
-      std::printf("Files, workers and jobs: %s\n", Http(daemon.spec).c_str());
+      const bool needs_login = IsTurnedOn(*options, keys::kSecureMode);
+      std::printf("Files, workers and jobs: %s%s\n", Http(daemon.spec).c_str(),
+                  needs_login ? " (`tusk pages` logs a browser in)" : "");
     }
   }
   if (status->options.workers > status->options.sharing) {

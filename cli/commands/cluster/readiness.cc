@@ -4,9 +4,12 @@
 #include <cstdio>
 
 #include "client/file_system.h"
+#include "client/shared_directory.h"
 #include "common/base/hex.h"
+#include "common/base/path.h"
 #include "common/base/random.h"
 #include "common/config/core_keys.h"
+#include "common/config/engine_keys.h"
 #include "common/config/security_keys.h"
 #include "common/net/socket.h"
 #include "common/rpc/ha_service_stub.h"
@@ -249,6 +252,17 @@ Status ClusterProbe::MakeUsualDirectories() {
     RETURN_IF_ERROR(fs->SetPermission("/tmp", {01777}));
   }
   return fs->Mkdirs(fs->HomeDirectory());
+}
+
+Status ClusterProbe::MakeStagingDirectory() {
+  ASSIGN_OR_RETURN(const Configuration conf, QuickConfiguration());
+  ASSIGN_OR_RETURN(const std::string staging, conf.Get(keys::kStagingDir));
+  ASSIGN_OR_RETURN(const auto fs, ConnectAsSuperuser(conf));
+  RETURN_IF_ERROR(client::MakeSharedDirectory(*fs, staging));
+  ASSIGN_OR_RETURN(const std::string history, conf.Get(keys::kJavaHistoryDir));
+  // Its parent is not shared, because the history server keeps its own folder there.
+  RETURN_IF_ERROR(fs->Mkdirs(ParentDir(history)));
+  return client::MakeSharedDirectory(*fs, history);
 }
 
 StatusOr<ClusterStatus::Dfs> ClusterProbe::AskDfs() {

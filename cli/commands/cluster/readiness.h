@@ -37,6 +37,8 @@ class ClusterProbe {
   Status CheckWrite();
   // Creates /user/NAME for the user who runs the cluster, and with it a /tmp for everybody.
   Status MakeUsualDirectories();
+  // In secure mode, jobs refuse staging folders that another user has made.
+  Status MakeStagingDirectory();
 
   StatusOr<ClusterStatus::Dfs> AskDfs();
   StatusOr<int> CountNodeManagers();

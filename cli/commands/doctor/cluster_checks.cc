@@ -8,7 +8,9 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/commands/doctor/recovery_checks.h"
+#include "cli/commands/doctor/security_checks.h"
 #include "cli/web_addresses.h"
+#include "cli/web_login.h"
 #include "client/file_system.h"
 #include "common/base/installation.h"
 #include "common/concurrent/thread_pool.h"
@@ -82,6 +84,7 @@ Status CheckDfs(const Configuration& conf, std::vector<Daemon>* daemons, Finding
     findings->Note(pages.status().message(), "set it, for this command and `hdfs fsck`");
   }
   ASSIGN_OR_RETURN(const FsStats stats, dfs->GetFsStats());
+  CheckHomes(conf, *dfs, findings);
   if (stats.missing_blocks > 0) {
     findings->Problem(
         fmt::format("{} blocks have no replica", stats.missing_blocks),
@@ -114,6 +117,7 @@ Status CheckDfs(const Configuration& conf, std::vector<Daemon>* daemons, Finding
 
 void JudgeQueueFiles(const Configuration& conf, Findings* findings) {
   const auto warnings = yarnlite::CheckQueueFiles(conf);
+  if (warnings.status().code() == Code::kPermissionDenied) return;  // It is for administrators.
   if (!warnings.ok()) {
     return findings->ProblemOf("the queue file", "is refused (" + warnings.status().message() + ")",
                                "correct it, and run `yarn rmadmin -refreshQueues`");
@@ -196,11 +200,14 @@ int CheckJournals(const Configuration& conf, int* silent, Findings* findings) {
   return listening;
 }
 
-StatusOr<DaemonAnswer> Ask(const Daemon& daemon) {
+StatusOr<DaemonAnswer> Ask(const Daemon& daemon, const HttpHeaders& login) {
   DaemonAnswer answer{.who = "the " + daemon.kind + " at " + daemon.web.ToString()};
   HttpClient http({.connect_timeout = kPatience, .timeout = kPatience});
   answer.asked_ms = Clock::Real()->WallMillis();
-  auto page = http.Get(daemon.web, "/jmx");
+  auto page = http.Send({.server = daemon.web, .target = "/jmx", .headers = login});
+  if (page.ok() && page->status != 200 && !login.fields().empty()) {
+    page = UnauthenticatedError(fmt::format("status {} for your login", page->status));
+  }
   answer.answered_ms = Clock::Real()->WallMillis();
   if (!page.ok())
     return page.status().WithContext("the web page of " + answer.who + " does not answer");
@@ -256,22 +263,25 @@ void JudgeQueues(const std::string& jmx, Findings* findings) {
   }
 }
 
-std::vector<StatusOr<DaemonAnswer>> AskAll(const std::vector<Daemon>& daemons) {
+std::vector<StatusOr<DaemonAnswer>> AskAll(const std::vector<Daemon>& daemons,
+                                           const HttpHeaders& login) {
   // Each piece of work fills a place of its own, and Stop waits for all of them.
   std::vector<StatusOr<DaemonAnswer>> answers(daemons.size(), DaemonAnswer());
   ThreadPool askers("doctor", kAskedAtOnce);
-  for (size_t i = 0; i < daemons.size(); ++i) askers.Post([&, i] { answers[i] = Ask(daemons[i]); });
+  for (size_t i = 0; i < daemons.size(); ++i)
+    askers.Post([&, i] { answers[i] = Ask(daemons[i], login); });
   askers.Stop();
   return answers;
 }
 
 // The NameNodes tell where the pages of the JournalNodes are.
-void CheckJournalPages(const std::set<std::string>& pages, Findings* findings) {
+void CheckJournalPages(const std::set<std::string>& pages, const HttpHeaders& login,
+                       Findings* findings) {
   std::vector<Daemon> journals;
   for (const std::string& page : pages) {
     if (const auto web = ParseHostPort(page); web.ok()) journals.push_back({"JournalNode", *web});
   }
-  for (const auto& answer : AskAll(journals)) {
+  for (const auto& answer : AskAll(journals, login)) {
     if (answer.ok()) {
       JudgeDaemon(*answer, findings);
     } else {
@@ -335,6 +345,11 @@ void JudgeDaemon(const DaemonAnswer& answer, Findings* findings) {
                                numbers["UnrestoredApplications"]),
                    "`yarn application -list -appStates FAILED` names them; submit them again");
   }
+  if (!texts["OnlyUser"].empty()) {
+    findings->Note(
+        who + " cannot keep users' jobs apart, and runs only those of " + texts["OnlyUser"],
+        "run `sudo tusk isolate` on its machine, and restart it");
+  }
   if (!texts["CgroupError"].empty()) {
     findings->Note(who + " only watches its containers' memory (" + texts["CgroupError"] + ")",
                    "delegate a cgroup v2 subtree to it, in tusk.nodemanager.cgroup");
@@ -368,6 +383,9 @@ int CheckCluster(Configuration conf, Findings* findings) {
       dfs.code() == Code::kPermissionDenied) {
     findings->Note("the DataNodes were not checked (" + dfs.message() + ")",
                    "have the superuser run `tusk doctor`");
+  } else if (dfs.code() == Code::kUnauthenticated || dfs.reason() == Reason::kInvalidToken) {
+    findings->Problem("the cluster was not checked", dfs.message());
+    return answered;
   } else if (!dfs.ok()) {
     not_serving.insert("NameNode");
     findings->Problem("the NameNode does not serve (" + dfs.message() + ")", kStartIt);
@@ -378,7 +396,8 @@ int CheckCluster(Configuration conf, Findings* findings) {
   }
 
   std::set<std::string> journal_pages;
-  const auto answers = AskAll(daemons);
+  const HttpHeaders login = LoginHeaders(conf).value_or(HttpHeaders());
+  const auto answers = AskAll(daemons, login);
   for (size_t i = 0; i < answers.size(); ++i) {
     const auto& answer = answers[i];
     if (answer.ok()) {
@@ -392,7 +411,7 @@ int CheckCluster(Configuration conf, Findings* findings) {
       findings->Problem(answer.status().message(), kStartIt);
     }
   }
-  CheckJournalPages(journal_pages, findings);
+  CheckJournalPages(journal_pages, login, findings);
   return answered;
 }
 

@@ -9,6 +9,7 @@
 #include "cli/commands/doctor/configuration_checks.h"
 #include "cli/commands/doctor/daemon_checks.h"
 #include "cli/commands/doctor/machine_checks.h"
+#include "cli/commands/doctor/security_checks.h"
 #include "cli/commands/doctor/yarn_checks.h"
 #include "cli/option_parser.h"
 #include "common/base/installation.h"
@@ -73,6 +74,7 @@ int RunDoctor(Invocation& invocation) {
     const Status looked = CheckDaemonsHere(invocation, &findings);
     if (!looked.ok()) findings.Problem(looked.message(), "correct it");
     if (invocation.args.empty() && invocation.conf.IsSet("fs.defaultFS")) {
+      CheckSecuritySettings(invocation.conf, &findings);
       std::printf("Daemons that answer: %d\n", CheckCluster(invocation.conf, &findings));
     }
   }

@@ -4,19 +4,23 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <iostream>
 
+#include "cli/commands/token/join.h"
 #include "cli/option_parser.h"
 #include "client/client_options.h"
 #include "common/base/hex.h"
 #include "common/base/quantity.h"
 #include "common/base/random.h"
 #include "common/base/text.h"
+#include "common/config/core_keys.h"
 #include "common/config/security_keys.h"
 #include "common/io/env.h"
 #include "common/rpc/encryption.h"
 #include "common/rpc/login.h"
 #include "common/rpc/token_file.h"
 #include "common/rpc/token_stub.h"
+#include "common/security/user.h"
 
 namespace tusk::cli {
 namespace {
@@ -31,9 +35,13 @@ For administrators:
   issue USER FILE  writes a new token to a file; this needs the cluster secret
   cancel NUMBER    ends one token
   revoke USER      ends all tokens and jobs of a user, until the next issue
-  --life           how long a new token lasts, such as 12h; by default 200d
+  revoked          lists those users
+  join-code        prints a code that admits one worker; this needs the cluster secret
+  join MASTER      reads such a code, and prints the secret and the site files for `tusk setup`
+  --life           how long a new token or code lasts; by default 200d and 1h
 )";
 
+constexpr Duration kJoinCodeLife = std::chrono::hours(1);
 constexpr Duration kUserTokenLife = std::chrono::days(200);  // a term with its examinations
 
 struct TokenCall {
@@ -148,6 +156,37 @@ Status RevokeUser(const TokenCall& call) {
   return Status::Ok();
 }
 
+Status ListRevokedUsers(const TokenCall& call) {
+  ASSIGN_OR_RETURN(const auto registry, ConnectRegistry(call.conf));
+  ASSIGN_OR_RETURN(const ValidTokens valid, registry->GetValid());
+  for (const std::string& user : valid.revoked_users) std::puts(user.c_str());
+  return Status::Ok();
+}
+
+Status IssueJoinCode(const TokenCall& call) {
+  ASSIGN_OR_RETURN(const std::string secret_file, call.conf.Get(keys::kClusterSecretFile));
+  ASSIGN_OR_RETURN(const ClusterSecret secret, ClusterSecret::Load(secret_file));
+  ASSIGN_OR_RETURN(const auto registry, ConnectRegistry(call.conf));
+  TokenRequest request{.purpose = TokenPurpose::kJoinCode,
+                       .life = call.life.value_or(kJoinCodeLife)};
+  ASSIGN_OR_RETURN(request.owner, CurrentUserName());
+  ASSIGN_OR_RETURN(const Credentials issued, registry->Issue(request));
+  const Token* const token = issued.FindKind(kHdfsTokenKind);
+  if (token == nullptr) return InternalError("the NameNode has issued no token");
+  ASSIGN_OR_RETURN(const TokenClaims claims, ParseTokenClaims(token->identifier));
+  std::puts(JoinCode::Of(claims, secret).Text().c_str());
+  return Status::Ok();
+}
+
+Status JoinCluster(const TokenCall& call) {
+  std::string line;
+  std::getline(std::cin, line);
+  ASSIGN_OR_RETURN(const JoinCode code, JoinCode::Parse(line));
+  ASSIGN_OR_RETURN(const std::string files, FetchWorkersFiles(call.arguments[0], code));
+  std::fputs(files.c_str(), stdout);
+  return Status::Ok();
+}
+
 struct TokenAction {
   std::string_view name;
   size_t min_arguments;
@@ -162,7 +201,10 @@ constexpr TokenAction kTokenActions[] = {{"save", 1, 1, &SaveOwnToken},
                                          {"list", 0, 1, &ListTokens},
                                          {"issue", 2, 2, &IssueToken, /*takes_life=*/true},
                                          {"cancel", 1, 1, &CancelToken},
-                                         {"revoke", 1, 1, &RevokeUser}};
+                                         {"revoke", 1, 1, &RevokeUser},
+                                         {"revoked", 0, 0, &ListRevokedUsers},
+                                         {"join-code", 0, 0, &IssueJoinCode, /*takes_life=*/true},
+                                         {"join", 1, 1, &JoinCluster}};
 
 Option LifeOption(std::optional<Duration>* life) {
   return {
@@ -193,7 +235,7 @@ int RunToken(Invocation& invocation) {
   if (action == std::end(kTokenActions))
     return UsageError(invocation.program, "unknown action " + name);
   if (!Fits(*action, call)) return UsageError(invocation.program, "wrong arguments for " + name);
-  if (!call.conf.Get(keys::kSecureMode).value_or(false)) {
+  if (action->run != &JoinCluster && !call.conf.Get(keys::kSecureMode).value_or(false)) {
     return Fail(
         invocation.program,
         FailedPreconditionError(

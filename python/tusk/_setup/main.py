@@ -8,7 +8,7 @@ import subprocess
 import sys
 from typing import NoReturn
 
-from tusk._setup import hadoop_home, isolation, labs, pyspark_link
+from tusk._setup import class_commands, hadoop_home, isolation, labs, pyspark_link
 
 
 class _Parser(argparse.ArgumentParser):
@@ -18,7 +18,8 @@ class _Parser(argparse.ArgumentParser):
 
 def main(words: list[str]) -> None:
     parser = _Parser(prog=f"tusk {words[0]}", allow_abbrev=False)
-    command = {"install": _install, "uninstall": _uninstall, "isolate": _isolate, "lab": _lab}[words[0]]
+    commands = {"install": _install, "uninstall": _uninstall, "isolate": _isolate, "lab": _lab}
+    command = {**commands, **class_commands.COMMANDS}[words[0]]
     try:
         command(parser, words[1:])
     except (OSError, ValueError) as error:

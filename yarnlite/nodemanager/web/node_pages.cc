@@ -208,6 +208,7 @@ MetricsBean AddNodeBean(MetricsRegistry* registry, const NodeManager* core,
                 [localizer] { return localizer->stats().cached_bytes; });
   bean.AddCounter("LocalFileServiceBytes", "Bytes of local files handed out",
                   [files] { return files->served_bytes(); });
+  bean.AddText("OnlyUser", [core] { return core->options().only_user; });
   bean.AddText("CgroupError", [core] { return core->options().cgroup_error; });
   return bean;
 }

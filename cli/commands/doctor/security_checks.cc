@@ -1,0 +1,74 @@
+#include "cli/commands/doctor/security_checks.h"
+
+#include <fmt/core.h>
+#include <openssl/pem.h>
+#include <sys/stat.h>
+
+#include "common/config/client_keys.h"
+#include "common/config/namenode_keys.h"
+#include "common/config/security_keys.h"
+
+namespace tusk::cli {
+namespace {
+
+constexpr int kCertificateWarningDays = 30;
+
+// Looks at the file's first certificate. A client's machine need not have the file.
+void CheckCertificateEnd(const std::string& path, Findings* findings) {
+  const std::shared_ptr<BIO> file(BIO_new_file(path.c_str(), "r"), BIO_free);
+  if (file == nullptr) return;
+  const std::shared_ptr<X509> certificate(PEM_read_bio_X509(file.get(), nullptr, nullptr, nullptr),
+                                          X509_free);
+  if (certificate == nullptr)
+    return findings->Problem(path + " holds no PEM certificate", "replace it");
+  int days = 0;
+  int seconds = 0;
+  ASN1_TIME_diff(&days, &seconds, nullptr, X509_get0_notAfter(certificate.get()));
+  if (days >= kCertificateWarningDays) return;
+  const std::string end =
+      days < 0 || seconds < 0 ? "has expired" : fmt::format("expires in {} days", days);
+  findings->Problem("the certificate in " + path + " " + end, "renew it, and restart the daemons");
+}
+
+}  // namespace
+
+void CheckSecuritySettings(const Configuration& conf, Findings* findings) {
+  const auto is_on = [&](const BoolKey& key) { return conf.Get(key).value_or(key.fallback); };
+  if (!is_on(keys::kSecureMode)) {
+    return findings->Note(
+        "secure mode is off, so whoever reaches the cluster can act under any name",
+        "start it with --secure, or on hosts see `tusk setup secure --help`");
+  }
+  if (is_on(keys::kEncryption)) {
+    CheckCertificateEnd(conf.Get(keys::kTlsCertificateFile).value_or(""), findings);
+    CheckCertificateEnd(conf.Get(keys::kTlsAuthorityFile).value_or(""), findings);
+  } else {
+    findings->Note(
+        "traffic is not encrypted, so whoever can listen to the network reads files and tokens",
+        "start the cluster with --encrypt, or on hosts see `tusk setup secure --help`");
+  }
+  if (is_on(keys::kTrustAllUsers)) {
+    findings->Note(
+        "all users are trusted, so on a worker without `tusk isolate` any job can read the cluster "
+        "secret",
+        fmt::format("set {} to false", keys::kTrustAllUsers.name));
+  }
+  if (!is_on(keys::kPermissionsEnabled)) {
+    findings->Problem("permissions are off, so every user can read and delete all files",
+                      fmt::format("set {} to true", keys::kPermissionsEnabled.name));
+  }
+}
+
+void CheckHomes(const Configuration& conf, FileSystem& dfs, Findings* findings) {
+  if (!conf.Get(keys::kSecureMode).value_or(false)) return;
+  const std::string prefix = conf.Get(keys::kUserHomePrefix).value_or("");
+  std::vector<FileEntry> homes = dfs.ListStatus(prefix).value_or(std::vector<FileEntry>());
+  std::erase_if(homes,
+                [](const FileEntry& home) { return (home.status.permission.bits & S_IRWXO) == 0; });
+  if (homes.empty()) return;
+  findings->Note(fmt::format("all users can enter {} of the homes, such as {}", homes.size(),
+                             homes.front().path),
+                 fmt::format("`hdfs dfs -chmod 700 '{}/*'` closes them", prefix));
+}
+
+}  // namespace tusk::cli

@@ -1,0 +1,78 @@
+#include "namenode/web/join_route.h"
+
+#include <map>
+
+#include "common/base/hex.h"
+#include "common/base/log.h"
+#include "common/config/core_keys.h"
+#include "common/io/env.h"
+#include "common/rpc/namenode_addresses.h"
+#include "common/rpc/token_stub.h"
+#include "common/security/join_code.h"
+
+namespace tusk::namenode {
+namespace {
+
+constexpr Duration kJoinRegistryTimeout = std::chrono::seconds(10);
+constexpr const char* kWorkersFiles[] = {"core-site.xml",   "hdfs-site.xml",     "yarn-site.xml",
+                                         "mapred-site.xml", "hadoop-policy.xml", "ca.pem"};
+
+// Returns a line for the time and for each file: a name, a space, and the content in Base64.
+StatusOr<std::string> ReadWorkersFiles(const Configuration& conf) {
+  std::map<std::string, std::string> paths;
+  ASSIGN_OR_RETURN(paths["cluster.secret"], conf.Get(keys::kClusterSecretFile));
+  for (const char* const name : kWorkersFiles) {
+    const std::string path = JoinPath(Configuration::FindConfDir(""), name);
+    if (Env::Posix()->Exists(path)) paths[name] = path;
+  }
+  std::string lines = "time " + ToBase64(std::to_string(Clock::Real()->WallMillis())) + "\n";
+  for (const auto& [name, path] : paths) {
+    ASSIGN_OR_RETURN(const std::string content, Env::Posix()->ReadFile(path));
+    lines += name + " " + ToBase64(content) + "\n";
+  }
+  return lines;
+}
+
+// Returns whether the code was still good. Of several requests, only one can revoke its token. This
+// goes over RPC, so that it is audited and a standby can answer too.
+StatusOr<bool> SpendJoinCode(const JoinCode& code, const Configuration& conf,
+                             const ServerSecurity& security) {
+  ASSIGN_OR_RETURN(const std::vector<HostPort> namenodes, OwnNameNodes(conf));
+  RpcClient client({.call_timeout = kJoinRegistryTimeout});
+  TokenStub registry(
+      &client, {.addresses = namenodes,
+                .identity = security.identity(),
+                .retry = {.max_retries = 0, .max_failovers = static_cast<int>(namenodes.size())}});
+  ASSIGN_OR_RETURN(const auto found, registry.List({.sequence = code.sequence()}));
+  if (found.empty()) return false;
+  const TokenRecord& token = found.front();
+  const bool belongs_to_code = token.purpose == TokenPurpose::kJoinCode &&
+                               JoinCode::Of(token.claims, security.secret()) == code;
+  if (!belongs_to_code || token.expires_ms < Clock::Real()->WallMillis()) return false;
+  ASSIGN_OR_RETURN(const auto revoked, registry.Revoke({.sequence = code.sequence()}));
+  return !revoked.empty();
+}
+
+StatusOr<HttpResponse> AnswerJoin(const HttpRequest& request, const Configuration& conf,
+                                  const ServerSecurity& security) {
+  const auto code = JoinCode::Verify(request.headers.Get(kJoinHeader), security.secret());
+  if (!code.ok()) return HttpResponse::Text(kJoinCodeWrong, code.status().message());
+  ASSIGN_OR_RETURN(const std::string files, ReadWorkersFiles(conf));
+  ASSIGN_OR_RETURN(const bool was_good, SpendJoinCode(*code, conf, security));
+  if (!was_good) return HttpResponse::Empty(kJoinCodeSpent);
+  LOG_INFO("a worker has joined address={} token={}", request.peer.host(), code->sequence());
+  return HttpResponse{.content_type = "application/octet-stream", .body = code->Seal(files)};
+}
+
+}  // namespace
+
+void AddJoinRoute(HttpServer* server, const Configuration& conf, const ServerSecurity* security) {
+  server->Route("POST", kJoinPath, Access::kSigned, [conf, security](const HttpRequest& request) {
+    const StatusOr<HttpResponse> answer = AnswerJoin(request, conf, *security);
+    if (answer.ok()) return *answer;
+    LOG_WARN("a worker could not join address={} error={}", request.peer.host(), answer.status());
+    return HttpResponse::Empty(HttpStatusOf(Code::kUnavailable));
+  });
+}
+
+}  // namespace tusk::namenode

@@ -1,0 +1,14 @@
+// POST /join gives a new worker the cluster secret and the site files, once for each join code
+// (common/security/join_code.h).
+#pragma once
+
+#include "common/config/configuration.h"
+#include "common/http/http_server.h"
+#include "common/rpc/server_security.h"
+
+namespace tusk::namenode {
+
+// For secure mode. `security` outlives the server.
+void AddJoinRoute(HttpServer* server, const Configuration& conf, const ServerSecurity* security);
+
+}  // namespace tusk::namenode

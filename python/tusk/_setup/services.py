@@ -1,0 +1,120 @@
+"""Gives a machine the account, folders and units of the Debian package, and starts its daemons."""
+
+from __future__ import annotations
+
+import os
+import pwd
+import re
+import shutil
+import stat
+import subprocess
+from collections.abc import Sequence
+from pathlib import Path
+
+from tusk import _installation
+from tusk._setup import cluster, files, isolation, units
+
+ACCOUNT = "tusk"
+CONFIGURATION = Path("/etc/tusk")
+STATE = Path("/var/lib/tusk")
+LOGS = Path("/var/log/tusk")
+
+_SOCKETS = Path("/run/tusk")
+_UNITS = Path("/etc/systemd/system")
+_PACKAGES_HOME = Path("/usr/lib/tusk")
+
+
+def prepare_machine() -> None:
+    """Creates what is missing."""
+    if os.geteuid() != 0:
+        raise PermissionError("this needs root: run it with sudo")
+    _check_installation()
+    os.umask(0o022)
+    _add_account()
+    for folder, mode in {STATE: 0o755, LOGS: 0o750, _SOCKETS: 0o755}.items():
+        if not folder.exists():
+            folder.mkdir(mode)
+        os.chown(folder, account_ids()[0], -1)
+    CONFIGURATION.mkdir(exist_ok=True)
+    for template in (units.TEMPLATES / "etc").iterdir():
+        if not (CONFIGURATION / template.name).exists():
+            shutil.copyfile(template, CONFIGURATION / template.name)
+
+
+def account_ids() -> tuple[int, int]:
+    account = pwd.getpwnam(ACCOUNT)
+    return account.pw_uid, account.pw_gid
+
+
+def install_helper() -> Path:
+    """Returns the setuid helper that keeps jobs apart. The package has its own."""
+    if _is_package():
+        return _PACKAGES_HOME / "bin" / isolation.HELPER.name
+    for note in isolation.install(ACCOUNT, share=[str(STATE)]):
+        print(note)
+    return isolation.HELPER
+
+
+def run_as_daemons(*words: str) -> None:
+    uid, gid = account_ids()
+    subprocess.run(
+        [cluster.program(), "--config", CONFIGURATION, *words],
+        env={"HOME": str(STATE), "PATH": units.search_path(_programs())},
+        cwd="/",
+        user=uid,
+        group=gid,
+        extra_groups=os.getgrouplist(ACCOUNT, gid),
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.DEVNULL,
+        check=True,
+    )
+
+
+def restart(daemons: Sequence[str], role: str) -> None:
+    """Starts the daemons with their present configuration, and at each boot if systemd runs."""
+    if Path("/run/systemd/system").is_dir():
+        _restart_units([f"tusk-{daemon}" for daemon in daemons])
+        return
+    for daemon in reversed(daemons):
+        run_as_daemons("--daemon", "stop", daemon)
+    for daemon in daemons:
+        run_as_daemons("--daemon", "start", daemon)
+    print(f"systemd does not run here: after each boot, start the daemons by `sudo tusk setup {role}`.")
+
+
+def _restart_units(names: list[str]) -> None:
+    if not _is_package():
+        for name, text in units.unit_files(_programs(), str(isolation.HELPER)).items():
+            files.replace(_UNITS / name, text.encode(), files.PUBLIC)
+        subprocess.run(["systemctl", "daemon-reload"], check=True)
+    subprocess.run(["systemctl", "stop", *names], check=True)
+    subprocess.run(["systemctl", "enable", "--now", *names], check=True)
+
+
+def _is_package() -> bool:
+    has_units = Path("/usr/lib/systemd/system/tusk-namenode.service").exists()
+    return has_units and Path(_installation.home()) == _PACKAGES_HOME
+
+
+def _programs() -> str:
+    home = Path(_installation.home())
+    prefix = home.parent.parent if home.match("lib/tusk") else home
+    return str(prefix / "bin")
+
+
+def _check_installation() -> None:
+    cure = "install the wheel for all accounts, such as in a virtual environment /opt/tusk"
+    program = Path(cluster.program()).resolve()
+    for path in (program, *program.parents):
+        if not path.stat().st_mode & stat.S_IXOTH:
+            raise PermissionError(f"{path} is closed to the daemons' account: {cure}")
+    if not re.fullmatch(r"[\w./+@-]+", _programs()):
+        raise ValueError(f"{_programs()} has a character that systemd would interpret: {cure}")
+
+
+def _add_account() -> None:
+    try:
+        pwd.getpwnam(ACCOUNT)
+    except KeyError:
+        options = ["--system", "--user-group", "--home-dir", STATE, "--no-create-home", "--shell", "/usr/sbin/nologin"]
+        subprocess.run(["/usr/sbin/useradd", *options, "--comment", "Tusk daemons", ACCOUNT], check=True)

@@ -1,0 +1,143 @@
+"""`tusk users`: enrols, lists and revokes the users of a secure cluster. The NameNode's tokens are its only record."""
+
+from __future__ import annotations
+
+import os
+import re
+import tempfile
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import NamedTuple
+
+from tusk._setup import files, homes, roster, site_files
+from tusk._setup.cluster import Cluster
+from tusk._setup.login_file import LoginFile
+from tusk.conf import SECRET_NAME
+
+DEFAULT_SPACE_QUOTA = "20g"
+DEFAULT_NAME_QUOTA = 100_000
+
+# These name files or accounts of the daemons' machines.
+_DAEMONS_KEYS = re.compile(
+    r"tusk\.(log|tls|nodemanager|security\.unix-login)|dfs\.hosts|hadoop\.(tmp|user\.group)|net\.topology|.*\.log\.file"
+)
+_PRIVATE_BY_DEFAULT = {"fs.permissions.umask-mode": "077"}  # For what users write outside their homes.
+
+
+@dataclass(frozen=True)
+class Terms:
+    """What users get. None is the default for a new user, and changes nothing for others."""
+
+    folder: Path  # For the login files.
+    life: str | None = None
+    space_quota: str | None = None
+    name_quota: int | None = None
+
+
+class _Token(NamedTuple):
+    number: str
+    user: str
+    purpose: str
+    expiry: str
+
+
+def add(cluster: Cluster, names: Sequence[str], terms: Terms) -> None:
+    """The token comes last, so the next run completes a user whom this one has left unfinished."""
+    _check_no_administrator(cluster, names)
+    revoked = _revoked(cluster).intersection(names)
+    enrolled = {token.user for token in _login_tokens(cluster)}.intersection(names)
+    new = [name for name in names if name not in revoked | enrolled]
+    if new:
+        _make_output_folder(terms.folder)
+        homes.make_shared_folders(cluster)
+        homes.make_private_folders(cluster, new)
+        homes.set_quotas(cluster, new, terms.space_quota or DEFAULT_SPACE_QUOTA, terms.name_quota or DEFAULT_NAME_QUOTA)
+        _write_login_files(cluster, new, terms)
+        print(f"Enrolled: {', '.join(new)}")
+        print(f"Give each of them their own file from {terms.folder}, for `tusk login FILE`. It is their password.")
+    if enrolled:
+        homes.set_quotas(cluster, sorted(enrolled), terms.space_quota, terms.name_quota)
+        print(f"Enrolled earlier: {len(enrolled)}. `tusk users renew NAME` replaces a lost file.")
+    if revoked:
+        print(f"Still revoked: {', '.join(sorted(revoked))}. `tusk users renew NAME` admits one again.")
+
+
+def renew(cluster: Cluster, name: str, terms: Terms) -> None:
+    roster.check_name(name)
+    _check_known(cluster, name)
+    _make_output_folder(terms.folder)
+    cluster.run("token", "revoke", name)  # Whoever has found the old file may also hold a job's token.
+    _write_login_files(cluster, [name], terms)
+    print(f"{terms.folder / name}.tusk is the new login file. Earlier ones have stopped working.")
+
+
+def revoke(cluster: Cluster, name: str) -> None:
+    _check_known(cluster, name)
+    cluster.run("token", "revoke", name)
+    print(f"{name} is revoked: all logins and jobs end within a minute. The files stay.")
+
+
+def print_list(cluster: Cluster) -> None:
+    states = {token.user: f"until {token.expiry}" for token in _login_tokens(cluster)}
+    states.update(dict.fromkeys(_revoked(cluster), "revoked"))
+    for name, state in sorted(states.items()):
+        print(f"{name:32} {state}")
+
+
+def _tokens(cluster: Cluster) -> list[_Token]:
+    rows = cluster.run("token", "list").splitlines()[1:]
+    return [_Token(*row.split()[: len(_Token._fields)]) for row in rows]
+
+
+def _login_tokens(cluster: Cluster) -> list[_Token]:
+    return [token for token in _tokens(cluster) if token.purpose == "user"]
+
+
+def _revoked(cluster: Cluster) -> set[str]:
+    return set(cluster.run("token", "revoked").splitlines())
+
+
+def _check_known(cluster: Cluster, name: str) -> None:
+    """A mistyped name must not pass for a success."""
+    if name not in {token.user for token in _tokens(cluster)} | _revoked(cluster):
+        raise ValueError(f"{name!r} has no token: see `tusk users list`; `tusk users add` replaces an expired one")
+
+
+def _check_no_administrator(cluster: Cluster, names: Sequence[str]) -> None:
+    administrators = cluster.setting("dfs.permissions.superusergroup")
+    for name, groups in cluster.groups(*names).items():
+        if name == cluster.user or administrators in groups:
+            raise ValueError(f"the name {name} is an administrator's on this cluster: choose another")
+
+
+def _caller() -> tuple[int, int]:
+    """Whoever has typed sudo has to hand the files out."""
+    if os.geteuid() == 0 and "SUDO_UID" in os.environ:
+        return int(os.environ["SUDO_UID"]), int(os.environ.get("SUDO_GID", -1))
+    return files.SAME_OWNER
+
+
+def _make_output_folder(folder: Path) -> None:
+    if not folder.exists():
+        folder.mkdir(0o700, parents=True)
+        os.chown(folder, *_caller(), follow_symlinks=False)
+    if not folder.is_dir() or not os.access(folder, os.W_OK):
+        raise PermissionError(f"{folder} is no folder that you can write to: name another with --out")
+
+
+def _client_keys(cluster: Cluster) -> dict[str, str]:
+    keys = {**_PRIVATE_BY_DEFAULT, **site_files.read(cluster.folder)}
+    return {key: value for key, value in keys.items() if not _DAEMONS_KEYS.match(key) and not SECRET_NAME.search(key)}
+
+
+def _write_login_files(cluster: Cluster, names: Sequence[str], terms: Terms) -> None:
+    keys = _client_keys(cluster)
+    authority = cluster.run("token", "authority") if cluster.is_on("tusk.security.encryption") else ""
+    life = ["--life", terms.life] if terms.life else []
+    with tempfile.TemporaryDirectory() as scratch:
+        token = Path(scratch, "token")
+        for name in names:
+            cluster.run("token", "issue", name, token, *life)
+            login = LoginFile(name, token.read_bytes(), keys, authority)
+            files.replace(terms.folder / f"{name}.tusk", login.encode(), files.PRIVATE, _caller())

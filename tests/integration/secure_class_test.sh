@@ -1,0 +1,87 @@
+#!/usr/bin/env bash
+# The five commands of docs/operations/class.md. node1 is the master, node2 a worker without systemd, and node3 the
+# students' machine. Each has an overlay of this machine's system. With TUSK_DEEP=1, Tusk comes from the wheel.
+# The arguments, such as --encrypt, are for the master.
+# TIMEOUT: 300 s
+. "$(dirname "$0")/../lib/cluster.sh"
+. "$(dirname "$0")/../lib/hosts.sh"
+. "$(dirname "$0")/../lib/packages.sh"
+. "$(dirname "$0")/../lib/operator.sh"
+[ ! -e /etc/tusk ] && [ ! -e /usr/local/libexec/tusk ] || { echo "SKIPPED: Tusk is set up on this machine"; exit 77; }
+
+shelf=$scratch/shelf
+declare -A uid_of=([ann]=61001 [bo]=61002)
+
+as_root() { at "$1" "unset HADOOP_USER_NAME; PATH=/srv/tusk/bin:\$PATH; $2"; }  # HOST LINE
+as_student() {  # NAME LINE
+  as_root node3 "cd /tmp/$1; HOME=/tmp/$1 setpriv --reuid ${uid_of[$1]} --regid ${uid_of[$1]} --clear-groups bash -ec ${2@Q}"
+}
+refused() {  # WORDS COMMAND...
+  expect_failure "${@:2}"
+  expect_contains "$failure" "$1"
+}
+
+install_wheel() {
+  make_wheel
+  /usr/bin/python3 -m venv --without-pip "$shelf/tusk"
+  quietly "$tools/uv" pip install --no-cache --no-index --python "$shelf/tusk/bin/python3" "$wheel"
+}
+
+# The build folder itself may be closed to other accounts.
+copy_build() {
+  mkdir -p "$shelf/tusk/lib"
+  cp -a "$TUSK_BIN" "$shelf/tusk/bin"
+  cp -a "$TUSK_BUILD_DIR"/lib/{*.so,native} "$shelf/tusk/lib"
+  cp -aL "$TUSK_BUILD_DIR/python" "$shelf/tusk"
+}
+
+make_hosts 3 debian
+if deep; then install_wheel; else copy_build; fi
+chmod -R a+rX "$shelf"
+for host in node1 node2 node3; do give_system $host /; done
+as_root node2 'rmdir /run/systemd/system'
+show_logs() { for host in node1 node2; do as_root $host 'tail -n 8 /var/log/tusk/*.log' || true; done; }
+at_finish=(show_logs "${at_finish[@]}")
+
+echo "the master"
+said=$(as_root node1 "umask 077; tusk setup master --workers 1 $*")
+expect_contains "$said" "sudo tusk setup worker 10.77.0.1"
+code=${said##* }
+as_root node1 'test -e /etc/systemd/system/multi-user.target.wants/tusk-namenode.service'
+expect_equal "$(as_root node1 'stat -c %U /proc/"$(cat /run/tusk-namenode.pid)"')" tusk
+
+echo "a worker"
+refused "mistyped" as_root node2 'tusk setup worker node1' <<<"${code%-*}-000000"
+expect_contains "$(as_root node2 'tusk setup worker node1' <<<"$code")" "systemd does not run here"
+refused "used or has expired" as_root node2 'tusk setup worker node1' <<<"$code"
+expect_equal "$(as_root node2 'stat -c "%U %a" /etc/tusk/cluster.secret')" "tusk 600"
+refused "is not this machine" as_root node2 'tusk setup master'
+
+echo "students"
+printf '%s\n' 'Name;Username' 'Ann Müller;ann' 'Bo Chen;bo' >"$shelf/roster.csv"
+as_root node1 'tusk users add roster.csv'
+for name in ann bo; do
+  as_root node3 "mkdir /tmp/$name; cp logins/$name.tusk /tmp/$name; chown -R ${uid_of[$name]} /tmp/$name"
+  as_student $name "tusk login $name.tusk"
+done
+as_student ann 'echo to be or not to be | hdfs dfs -put - text; hdfs dfs -cp text /tmp/copy'
+for file in /user/ann/text /tmp/copy; do
+  as_student ann "hdfs dfs -cat $file"
+  refused "Permission denied: user=bo" as_student bo "HADOOP_USER_NAME=ann hdfs dfs -cat $file"
+done
+quietly as_student ann 'tusk job run wordcount text counts'
+expect_contains "$(as_student ann 'hdfs dfs -cat "counts/part-*"')" $'be\t2'
+cat >"$shelf/count.py" <<'END'
+import os
+from pyspark import SparkContext
+sc = SparkContext()
+print(sc.sparkUser(), sc.textFile("text").map(lambda _: os.access("/etc/tusk/cluster.secret", os.R_OK)).collect())
+END
+expect_equal "$(as_student ann 'tusk submit /srv/count.py')" "ann [False]"
+as_root node1 'tusk doctor'
+
+echo "revoking, and a second run"
+as_root node1 'tusk users revoke bo; tusk setup master'
+refused revoked as_student bo 'hdfs dfs -ls'
+eventually 60 as_student ann 'hdfs dfs -cat text'
+at_finish=("${at_finish[@]:1}")

@@ -1,0 +1,80 @@
+#!/usr/bin/env bash
+# A cluster on one machine is secured and then encrypted, and keeps its files. Its users are enrolled and revoked.
+# With TUSK_DEEP=1 it has two NameNodes.
+# TIMEOUT: 180 s
+. "$(dirname "$0")/../lib/cluster.sh"
+. "$(dirname "$0")/../lib/python.sh"
+unset TUSK_TEST_SECURITY
+cd "$scratch"
+run_python_tests test_roster
+
+refused() {  # WORDS COMMAND...
+  expect_failure "${@:2}"
+  expect_contains "$failure" "$1"
+}
+as_student() { env -u HADOOP_CONF_DIR TUSK_DATA_DIR="$scratch/student" "$@"; }
+findings() { tusk doctor "$@" || true; }
+
+echo "an open cluster"
+if deep; then start_cluster --workers 1 --ha; else start_cluster --workers 1; fi
+expect_contains "$(cat start.log)" "Anybody on this machine can use it"
+expect_contains "$(findings)" "secure mode is off"
+refused "no secure cluster" tusk token list
+hdfs dfs -mkdir -p /user/ann
+echo kept | hdfs dfs -put - /user/ann/old
+
+echo "secure mode"
+refused "stop it first" tusk cluster start --secure
+tusk cluster stop
+expect_contains "$(tusk cluster start --secure)" "Secure: "
+expect_contains "$(tusk cluster start)" "Secure: "
+said=$(findings -D dfs.permissions.enabled=false -D tusk.security.trust-all-users=true)
+for open in "not encrypted" "such as /user/ann" "permissions are off" "all users are trusted"; do
+  expect_contains "$said" "$open"
+done
+tusk token issue cy token --life 1h
+expect_equal "$(stat -c %a token)" 600
+expect_equal "$(HADOOP_TOKEN_FILE_LOCATION=token hdfs groups)" "cy :"
+refused "cluster secret" env HADOOP_TOKEN_FILE_LOCATION=token tusk token issue ann stolen
+tusk token cancel "$(tusk token list cy | awk 'NR == 2 { print $1 }')"
+refused revoked env HADOOP_TOKEN_FILE_LOCATION=token hdfs groups
+
+echo "encryption"
+tusk cluster stop
+expect_contains "$(tusk cluster start --encrypt)" "Secure and encrypted: "
+# `tusk setup` gives hosts the same keys.
+PYTHONPATH=$TUSK_BIN/../python python3 - "$HADOOP_CONF_DIR" <<'END'
+import pathlib, sys
+from tusk._setup import site_files
+written = site_files.read(pathlib.Path(sys.argv[1]))
+wanted = {**site_files.SECURE_KEYS, **site_files.encryption_keys(written)}
+assert {key for key in wanted if wanted[key] != written.get(key)} <= {"dfs.namenode.https-address"}
+END
+web=$(conf_value dfs.namenode.http-address)$(conf_value dfs.namenode.http-address.ns1.nn2)
+tusk token join-code | tusk token join "$web" | sed -n 's/^cluster.secret //p' | base64 -d | cmp - "$cluster/conf/cluster.secret"
+code=$(tusk token join-code --life 1ms)
+refused "used or has expired" tusk token join "$web" <<<"$code"
+
+echo "users"
+printf '%s\n' username ann bo Ann >roster.csv
+refused "ann is on lines 2 and 4" tusk users add roster.csv
+refused "No such file" hdfs dfs -ls /user/bo
+printf '%s\n' username ann bo >roster.csv
+tusk users add roster.csv --quota 1g
+said=$(findings)
+[[ $said != *"of the homes"* && $said != *"no effect"* && $said != *"problem: the "* ]] || fail "$said"
+head -c 500 logins/ann.tusk >short.tusk
+refused "cut short" as_student tusk login short.tusk
+as_student tusk login logins/ann.tusk
+expect_equal "$(as_student hdfs dfs -cat old)" kept
+expect_contains "$(as_student hdfs dfs -count -q .)" 1073741824
+expect_contains "$(as_student tusk env)" "HADOOP_USER_NAME=ann"
+refused "with sudo on the master" as_student tusk users revoke bo
+refused "has no token" tusk users revoke anne
+tusk users revoke ann
+expect_contains "$(tusk users add roster.csv)" "Still revoked: ann"
+tusk users renew ann --out renewed
+refused revoked as_student tusk login logins/ann.tusk
+as_student tusk login renewed/ann.tusk
+as_student tusk logout
+expect_equal "$(find student -type f)" ""
