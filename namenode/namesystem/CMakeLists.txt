@@ -18,7 +18,7 @@ tusk_isolate_planted_bugs(namenode_namesystem)
 tusk_test(namenode_namesystem_test
           SRCS backup_test.cc callers_test.cc concurrency_test.cc directory_test.cc full_disk_test.cc
                namesystem_test.cc restart_test.cc salvage_test.cc skip_ids_test.cc writing_test.cc
-               features_test.cc waiting_recovery_test.cc ops/read_tokens_test.cc
+               features_test.cc waiting_recovery_test.cc ops/token_ops_test.cc ops/read_tokens_test.cc
           DEPS namenode_namesystem common_testing LABELS unit)
 tusk_test(namenode_events_test SRCS event_history_test.cc ops/system_attributes_test.cc
           DEPS namenode_namesystem common_testing LABELS unit)

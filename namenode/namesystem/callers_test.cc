@@ -93,6 +93,20 @@ TEST_F(CallersTest, NobodyWritesUnderANameOfTheNameNodes) {
   EXPECT_THAT(**Complete("/pub/f", std::nullopt, taken), MessageContains("NameNode's own"));
 }
 
+TEST_F(CallersTest, InSecureModeAMereReaderCannotHaveAReplicaMarkedAsCorrupt) {
+  const BlockId block = WriteFile("/pub/data", "dn1").block.id;
+  ASSERT_OK(ops::SetOwner(*ns_, Super(), "/pub/data", "alice", ""));
+  const auto report_as = [&](const std::string& name) {
+    const Caller caller{.user = {.name = name, .method = AuthMethod::kToken}};
+    return ops::ReportBadBlocks(*ns_, caller,
+                                ops::GetBlockLocations(*ns_, caller, "/pub/data", 0, 1)->blocks);
+  };
+  EXPECT_OK(report_as("bob"));
+  EXPECT_EQ(blocks_->LiveReplicas(block), 1);
+  EXPECT_OK(report_as("alice"));
+  EXPECT_EQ(blocks_->LiveReplicas(block), 0);
+}
+
 TEST_F(CallersTest, NamesAreTextAndBounded) {
   EXPECT_THAT(Create("/pub/f", std::string(65 << 20, 'c')), MessageContains("at most"));
   EXPECT_THAT(Create("/pub/f", "caf\xe9"), MessageContains("not UTF-8"));

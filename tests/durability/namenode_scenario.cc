@@ -96,6 +96,7 @@ void Round(Script* script, int round) {
   const std::string work = home + "/job_" + number + "_" + std::string(60, 'x');
   const std::string kept = home + "/kept" + number;
   const int file = 10 * round;
+  if (round % 2 == 0) script->Add(Kind::kLogIn, home, "student" + number);
   script->Add(Kind::kMkdirs, work + "/_temporary/0");
   script->Add(Kind::kMkdirs, DeepPath(home + "/deep" + number));
   WriteFile(script, file, work + "/part-0", round % 2 == 0);
@@ -118,6 +119,7 @@ void Round(Script* script, int round) {
     script->Add(Kind::kRecoverLease, work + "/lost");
     script->Write(Kind::kCreate, file + 4, home + "/open" + number, kCreateFlagCreate);
   }
+  if (round % 4 == 3) script->Add(Kind::kRevokeUser, home, "student" + std::to_string(round - 3));
   // Refused, and that answer waits for the log as well.
   if (round % 5 == 4) {
     script->Add(Kind::kDelete, work, {}, 0);

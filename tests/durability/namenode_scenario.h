@@ -33,7 +33,9 @@ struct Step {
     kCut,              // The DataNode reports the end of the recovery that a truncate has begun.
     kRecoverRetained,  // These two begin and end the recovery of a block that only a snapshot has.
     kCompleteRetained,
-    kRestart,  // of the NameNode, cleanly
+    kLogIn,       // to: the user
+    kRevokeUser,  // likewise
+    kRestart,     // of the NameNode, cleanly
   };
 
   Kind kind;

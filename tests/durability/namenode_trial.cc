@@ -9,6 +9,7 @@
 #include "common/io/frame_file.h"
 #include "namenode/edits/storage_dir.h"
 #include "namenode/namesystem/ops/shared.h"
+#include "namenode/namesystem/ops/token_ops.h"
 #include "namenode/namesystem/testing/namesystem_fixture.h"
 #include "proto/tusk/image.pb.h"
 #include "tests/durability/namesystem_test_peer.h"
@@ -331,11 +332,23 @@ class Trial : public OneThreadNamesystem {
       case Kind::kRecoverRetained:
       case Kind::kCompleteRetained:
         return Text(AdvanceRetained(step.kind));
+      case Kind::kLogIn:
+        return LogIn(step.to);
+      case Kind::kRevokeUser:
+        return Text(ops::RevokeUser(*ns_, step.to).status());
       case Kind::kRestart:
         return {};
       default:
         return AskAsWriter(number, step, caller);
     }
+  }
+
+  std::string LogIn(const std::string& user) {
+    const std::chrono::days life(100);
+    const RollingKeys keys(*ClusterSecret::FromBytes(std::string(32, 's')), "test", life);
+    const ops::IssueArgs args{
+        .owner = user, .purpose = TokenPurpose::kUnixLogin, .life_ms = ToMillis(life)};
+    return Text(ops::IssueToken(*ns_, args, keys).status());
   }
 
   std::string AskAsWriter(size_t number, const Step& step, const Caller& caller) {

@@ -71,6 +71,11 @@ std::string NamesystemTestPeer::Describe(const Namesystem& ns) {
   }
   for (const std::string& retry : retries) text += retry;
   for (const auto& [uuid, id] : state.datanodes) text += uuid + " " + id.ip_addr + "\n";
+  for (const StoredToken& token : state.tokens.Select([](const StoredToken&) { return true; })) {
+    text += "token " + std::to_string(token.claims.sequence) + " of " + token.claims.owner + "\n";
+  }
+  for (const std::string& user : state.tokens.revoked_users()) text += "revoked " + user + "\n";
+  text += "last token " + std::to_string(state.tokens.last_sequence()) + "\n";
   // Each turn begins by skipping ids, which gives none out.
   BlockId last_block = state.last_block;
   GenerationStamp last_stamp = state.last_generation_stamp;

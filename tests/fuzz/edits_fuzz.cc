@@ -280,6 +280,19 @@ Input RetainedBlock() {
           Edit(complete)};
 }
 
+// A user gets a token, and is revoked.
+Input Tokens() {
+  edits::EditOp level;
+  level.set_raise_feature_level(namenode::kFeatureLevel);
+  edits::EditOp issue;
+  issue.mutable_change_tokens()->mutable_put()->set_sequence(1);
+  issue.mutable_change_tokens()->mutable_put()->set_owner("alice");
+  edits::EditOp revoke;
+  revoke.mutable_change_tokens()->add_removed(1);
+  revoke.mutable_change_tokens()->set_revoked_user("alice");
+  return {Edit(level), Edit(issue), Edit(revoke)};
+}
+
 }  // namespace
 
 void RunTarget(const Input& input) {
@@ -300,6 +313,7 @@ std::vector<Input> Seeds() {
       Features(/*with_snapshot=*/false),
       Features(/*with_snapshot=*/true),
       RetainedBlock(),
+      Tokens(),
       {MakeDirectory(a, root, "a"),
        {static_cast<uint8_t>(Kind::kSegment), ""},
        MakeDirectory(a + 1, a, "b"),

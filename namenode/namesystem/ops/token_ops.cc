@@ -172,10 +172,10 @@ StatusOr<std::vector<StoredToken>> RevokeUser(OpContext& ns, const std::string& 
             " runs the daemons and cannot be revoked: end single tokens with `tusk token cancel`",
         Reason::kIllegalArgument);
   }
-  edits::ChangeTokens change;
-  change.set_revoked_user(user);
   const auto is_theirs = [&](const StoredToken& token) { return token.claims.owner == user; };
   WriterLock lock(ns.mu);
+  edits::ChangeTokens change;
+  if (!ns.tokens().IsRevoked(user)) change.set_revoked_user(user);
   return LogTokenRemoval(ns, is_theirs, change);
 }
 
