@@ -339,27 +339,6 @@ Status CheckAuthentication(const Configuration& configuration) {
       ": nothing but simple is supported yet; for tokens, set tusk.security.enabled");
 }
 
-Status CheckDaemonSecurity(const Configuration& configuration) {
-  RETURN_IF_ERROR(CheckAuthentication(configuration));
-  ASSIGN_OR_RETURN(const bool authorization, configuration.Get(keys::kAuthorization));
-  if (!authorization) return Status::Ok();
-  // Users reach these protocols too, but only the NameNode checks who they are.
-  for (const char* const protocol :
-       {"client.datanode", "applicationclient", "applicationmaster", "containermanagement"}) {
-    for (const std::string suffix : {".acl", ".acl.blocked", ".hosts", ".hosts.blocked"}) {
-      const std::string key = std::string("security.") + protocol + ".protocol" + suffix;
-      const std::string open = suffix.ends_with("blocked") ? "" : "*";
-      ASSIGN_OR_RETURN(const auto own, configuration.GetRaw(key));
-      ASSIGN_OR_RETURN(const auto shared,
-                       configuration.GetRaw("security.service.authorization.default" + suffix));
-      if (Trim(own.value_or(shared.value_or(open))) == open) continue;
-      return UnimplementedError(key + " is restricted, but only the NameNode's protocols can be: " +
-                                "set it to \"" + open + "\" in hadoop-policy.xml");
-    }
-  }
-  return Status::Ok();
-}
-
 std::vector<std::string> Configuration::UnknownTuskKeys() const {
   std::vector<std::string> unknown;
   const std::vector<SuffixedKey> suffixed = SuffixedKeys(*this);

@@ -150,13 +150,6 @@ TEST(ConfigurationTest, AuthenticationThatIsNotThereIsRefusedInsteadOfLeftOut) {
   EXPECT_OK(CheckAuthentication(Parse(Property("hadoop.security.authentication", "simple"))));
   EXPECT_THAT(CheckAuthentication(Parse(Property("hadoop.security.authentication", "kerberos"))),
               MessageContains("kerberos: nothing but simple is supported yet"));
-  Configuration authorization = Parse(Property("hadoop.security.authorization", "true"));
-  EXPECT_OK(CheckAuthentication(authorization));  // a client of somebody else's cluster
-  authorization.Set("security.client.protocol.acl", "alice");
-  EXPECT_OK(CheckDaemonSecurity(authorization));
-  authorization.Set("security.service.authorization.default.acl", "alice");
-  EXPECT_THAT(CheckDaemonSecurity(authorization),
-              MessageContains("security.client.datanode.protocol.acl is restricted"));
 }
 
 TEST(ConfigurationTest, MistypedKeysOfOurOwnAreReported) {

@@ -213,7 +213,7 @@ std::string DomainSocketPath(std::string pattern, const std::string& host, int p
 }
 
 StatusOr<DatanodeOptions> ReadDatanodeOptions(const Configuration& conf) {
-  RETURN_IF_ERROR(CheckDaemonSecurity(conf));
+  RETURN_IF_ERROR(CheckAuthentication(conf));
   DatanodeOptions options;
   RETURN_IF_ERROR(ReadAddresses(conf, &options));
   RETURN_IF_ERROR(ReadWebHdfs(conf, &options));

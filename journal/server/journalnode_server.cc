@@ -65,7 +65,7 @@ Html JournalTable(const JournalHost& host) {
 }  // namespace
 
 StatusOr<JournalnodeOptions> JournalnodeOptions::FromConfiguration(const Configuration& conf) {
-  RETURN_IF_ERROR(CheckDaemonSecurity(conf));
+  RETURN_IF_ERROR(CheckAuthentication(conf));
   JournalnodeOptions options;
   ASSIGN_OR_RETURN(const std::string address, conf.Get(keys::kJournalNodeRpcAddress));
   auto bind = ParseHostPort(address, kDefaultPort);

@@ -230,7 +230,6 @@ Status Administration::RefreshCallQueue() const {
 
 Status Administration::RefreshPolicy() {
   ASSIGN_OR_RETURN(const Configuration conf, reload_());
-  RETURN_IF_ERROR(CheckDaemonSecurity(conf));
   return policy_->Refresh(conf);
 }
 

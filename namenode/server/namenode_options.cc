@@ -225,7 +225,7 @@ StatusOr<NamenodeOptions> NamenodeOptions::FromConfiguration(const Configuration
   NamenodeOptions options;
   Configuration conf = for_all;
   ASSIGN_OR_RETURN(options.nameservice, FindNameservice(&conf));
-  RETURN_IF_ERROR(CheckDaemonSecurity(conf));
+  RETURN_IF_ERROR(CheckAuthentication(conf));
   options.configuration = conf;
   ASSIGN_OR_RETURN(options.name_dir, NameDir(conf));
   ASSIGN_OR_RETURN(const std::string mode, conf.Get(keys::kNameDirMode));

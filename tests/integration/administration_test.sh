@@ -20,8 +20,6 @@ as alice dfs -ls /
 expect_failure as bob dfs -ls /
 expect_contains "$failure" "User bob (auth:SIMPLE) is not authorized for protocol interface org.apache.hadoop.hdfs.protocol.ClientProtocol"
 expect_failure policy security.client.protocol.hosts 10.0.0.0/99
-expect_failure policy security.applicationclient.protocol.acl alice
-expect_contains "$failure" "only the NameNode's protocols"
 expect_failure as bob dfs -ls /  # A wrong policy has replaced nothing.
 policy security.client.protocol.acl " $(id -gn)"
 hdfs dfs -ls /

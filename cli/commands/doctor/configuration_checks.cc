@@ -63,7 +63,7 @@ Status CheckContradictions(const Configuration& conf, Findings* findings) {
                     keys::kDataDirs.name, volumes.size()),
         "tolerate fewer than there are");
   }
-  RETURN_IF_ERROR(CheckDaemonSecurity(conf));
+  RETURN_IF_ERROR(CheckAuthentication(conf));
   RETURN_IF_ERROR(CheckResourceManagerPair(conf, findings));
   return CheckNameNodes(conf, findings);
 }

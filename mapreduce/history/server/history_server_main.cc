@@ -127,7 +127,7 @@ StatusOr<std::unique_ptr<RpcServer>> ServeJavaClients(
 Status Run(const Configuration& conf, const std::vector<std::string>& words) {
   RETURN_IF_ERROR(RefuseWords(words));
   RETURN_IF_ERROR(BeginDaemon("historyserver", conf));
-  RETURN_IF_ERROR(CheckDaemonSecurity(conf));
+  RETURN_IF_ERROR(CheckAuthentication(conf));
   ASSIGN_OR_RETURN(const auto security, ServerSecurity::Open(conf));
   JobHistoryOptions options{.secure = security != nullptr};
   ASSIGN_OR_RETURN(options.staging_directory, conf.Get(keys::kStagingDir));

@@ -217,7 +217,7 @@ StatusOr<LogLimits> ReadLogLimits(const Configuration& conf) {
 
 StatusOr<NodeManagerServerOptions> NodeManagerServerOptions::FromConfiguration(
     const Configuration& conf) {
-  RETURN_IF_ERROR(CheckDaemonSecurity(conf));
+  RETURN_IF_ERROR(CheckAuthentication(conf));
   NodeManagerServerOptions options;
   options.conf = conf;
   RETURN_IF_ERROR(ReadAddresses(conf, &options));

@@ -124,7 +124,7 @@ Status AwaitFirstTerm(ResourceManagerRole* role) {
 
 StatusOr<ResourceManagerServerOptions> ResourceManagerServerOptions::FromConfiguration(
     const Configuration& conf) {
-  RETURN_IF_ERROR(CheckDaemonSecurity(conf));
+  RETURN_IF_ERROR(CheckAuthentication(conf));
   ResourceManagerServerOptions options;
   options.conf = conf;
   RETURN_IF_ERROR(ReadAddresses(conf, &options));
