@@ -55,7 +55,7 @@ Status InitLogging(const LogOptions& options) {
   }
   auto logger = std::make_shared<spdlog::logger>(options.program, sinks.begin(), sinks.end());
   logger->set_level(spdlog::level::from_str(options.level));
-  logger->flush_on(spdlog::level::info);
+  logger->flush_on(spdlog::level::debug);
   logger->set_pattern("%Y-%m-%d %H:%M:%S.%e %L %n %s:%# %v");
   spdlog::set_default_logger(std::move(logger));
   return Status::Ok();

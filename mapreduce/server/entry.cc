@@ -16,6 +16,7 @@
 #include "common/base/exit.h"
 #include "common/base/log.h"
 #include "common/concurrent/start_thread.h"
+#include "common/config/core_keys.h"
 #include "mapreduce/client/container_launch.h"
 #include "mapreduce/formats/file_systems.h"
 #include "mapreduce/server/driver_process.h"
@@ -34,9 +35,11 @@ namespace {
   ExitAtOnce(1);
 }
 
-void StartLog(const char* role, const std::string& directory) {
+void StartLog(const char* role, const std::string& directory, const Configuration& conf) {
   LogOptions options;
   options.program = role;
+  // A level that quietens the daemons must not empty the logs of jobs.
+  if (conf.Get(keys::kLogLevel).value_or("") == "debug") options.level = "debug";
   if (!directory.empty()) {
     options.file = directory + "/syslog";
     options.to_stderr = false;  // the user's own
@@ -102,7 +105,7 @@ std::shared_ptr<Engine>* BeginBesideUser(const char* role, int argc, char** argv
   auto folder = SessionFolder::Read();
   if (!folder.ok()) Die(kDriverRole, folder.status());
   session = new SessionFolder(std::move(folder).value());
-  StartLog(role, session->path);
+  StartLog(role, session->path, session->configuration);
   ConfigureFileSystems(session->configuration);
   if (std::string_view(role) == kClientRole) {
     auto environment = SubmitUnmanaged(*session);
@@ -134,7 +137,7 @@ void* tusk_program_begin(int argc, char** argv, const char* role) {
     }
     auto environment = ContainerEnvironment::Read();
     if (!environment.ok()) Die(role, environment.status());
-    StartLog(role, environment->log_directory);
+    StartLog(role, environment->log_directory, environment->configuration);
     ConfigureFileSystems(environment->configuration);
     if (std::string_view(role) == kRunnerRole) RunRunner(std::move(environment).value());
     auto* const engine = BeginDriver(std::move(environment).value(), argc, argv);
