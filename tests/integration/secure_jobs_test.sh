@@ -47,10 +47,10 @@ eventually 60 test -s job.token
 as job tusk dfs -test -e words
 as alice mapred job -status "$job" >/dev/null
 mapred job -status "$job" >/dev/null
-as alice yarn container -list "$application" >/dev/null
+as alice yarn applicationattempt -list "$application" >/dev/null
 expect_contains "$(as bob yarn application -status "$application")" "AM Host : N/A"
 refused "only alice and the administrators" bob mapred job -status "$job"
-refused "does not have privilege" bob yarn container -list "$application"
+refused "does not have privilege" bob yarn applicationattempt -list "$application"
 refused "MODIFY_APP" bob mapred job -kill "$job"
 refused "is not authorized for protocol" carol yarn application -list
 refused "is for administrators" bob yarn rmadmin -refreshQueues
