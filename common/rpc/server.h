@@ -77,6 +77,8 @@ struct RpcServerOptions {
   // while the groups are not known yet.
   bool calls_need_groups = true;
   std::set<std::string, std::less<>> without_groups;
+  // Whether the name in a service token has groups, as that in a block token does.
+  bool service_tokens_name_users = false;
 };
 
 // What an owner turns into the beans RpcActivityForPort<port> and RpcDetailedActivityForPort<port>.

@@ -113,6 +113,10 @@ std::string AddressText(const boost::asio::ip::address& address) {
   return address.to_string();
 }
 
+bool MayHaveGroups(const User& user, const RpcServerOptions& options) {
+  return user.method != AuthMethod::kServiceToken || options.service_tokens_name_users;
+}
+
 }  // namespace
 
 ServerConnection::ServerConnection(std::shared_ptr<ServerCore> core, ServerLoop* loop,
@@ -332,7 +336,7 @@ void ServerConnection::StartCipher(std::unique_ptr<StreamCipher> cipher) {
 
 // Calls of this connection wait for the groups, nobody else's; the look-up runs elsewhere.
 void ServerConnection::ResolveGroups(std::function<void()> then) {
-  if (core_->groups == nullptr || peer_->user.method == AuthMethod::kServiceToken) return then();
+  if (core_->groups == nullptr || !MayHaveGroups(peer_->user, core_->options)) return then();
   resolving_ = true;
   groups_epoch_ = core_->groups->epoch();
   const auto take = [this, then = std::move(then)](GroupMapping::Groups groups) {
@@ -355,7 +359,7 @@ void ServerConnection::ResolveGroups(std::function<void()> then) {
 }
 
 bool ServerConnection::HasGroups() const {
-  return peer_->user.method == AuthMethod::kServiceToken ||
+  return !MayHaveGroups(peer_->user, core_->options) ||
          (groups_epoch_ == core_->groups->epoch() && Clock::Real()->Now() < groups_until_);
 }
 

@@ -84,7 +84,8 @@ std::string JoinByColons(std::initializer_list<std::string_view> parts) {
 std::string SessionKey(const DigestCredentials& credentials, std::string_view realm,
                        std::string_view nonce, std::string_view cnonce) {
   const std::string secret = Md5(JoinByColons({credentials.user, realm, credentials.password}));
-  return Md5(JoinByColons({secret, nonce, cnonce}));
+  if (credentials.authzid.empty()) return Md5(JoinByColons({secret, nonce, cnonce}));
+  return Md5(JoinByColons({secret, nonce, cnonce, credentials.authzid}));
 }
 
 std::string QualityOf(const DigestOptions& options) {
@@ -152,7 +153,8 @@ StatusOr<std::string> DigestMd5Server::Verify(
   const StatusOr<std::string> identifier = options_.user_is_base64 ? FromBase64(user) : user;
   if (!identifier.ok()) return MalformedDigest("username");
   ASSIGN_OR_RETURN(const std::string password, password_of(*identifier));
-  const DigestCredentials credentials{.user = user, .password = ToBase64(password)};
+  const DigestCredentials credentials{
+      .user = user, .password = ToBase64(password), .authzid = std::string(Value(said, "authzid"))};
 
   const std::string_view cnonce = Value(said, "cnonce");
   const auto proof = [&](const char* method) {

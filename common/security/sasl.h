@@ -17,6 +17,7 @@ namespace tusk {
 struct DigestCredentials {
   std::string user;  // as they travel: both are Base64 text
   std::string password;
+  std::string authzid;  // Java sends one on the data port. It enters the proof, and grants nothing.
 };
 
 // Both sides must agree on these.

@@ -312,6 +312,7 @@ Status DatanodeServer::Impl::OpenRpc() {
   if (!policy_->enabled()) options.without_groups = ClientDatanodeService::OpenMethods();
   if (security_ != nullptr) {
     options.token_verifier = BlockOrUserTokens(transfer_.tokens.get(), security_.get());
+    options.service_tokens_name_users = true;
     security_->Configure(&options);
   }
   rpc_ = std::make_unique<RpcServer>(options, &groups_, &calls_);

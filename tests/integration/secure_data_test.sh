@@ -4,7 +4,8 @@
 . "$(dirname "$0")/../lib/cluster.sh"
 lifetime=$((3 * slowdown))
 start_cluster --workers 3 --encrypt -D dfs.block.access.token.lifetime=${lifetime}s -D dfs.blocksize=4m \
-  -D dfs.replication=2 -D hadoop.security.authorization=true -D security.client.datanode.protocol.acl.blocked=bob
+  -D dfs.replication=2 -D hadoop.security.authorization=true -D "security.client.datanode.protocol.acl=$(id -un) staff" \
+  -D hadoop.user.group.static.mapping.overrides=alice=staff
 cd "$scratch"
 for user in alice bob; do tusk token issue $user $user.token >/dev/null; done
 as() { HADOOP_TOKEN_FILE_LOCATION=$scratch/$1.token "${@:2}"; }

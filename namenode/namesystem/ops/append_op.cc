@@ -44,10 +44,6 @@ StatusOr<AppendResult> RetriedAppend(const OpContext& ns, const Caller& caller,
   if (file == nullptr) {
     return NotFoundError("the file was deleted since", Reason::kFileNotFound);
   }
-  // The answer gets a block token, and the permissions may have changed since.
-  if (ns.options().block_tokens != nullptr) {
-    RETURN_IF_ERROR(ns.Checker(caller).CheckInode(*file, FsAction::kWrite));
-  }
   AppendResult result;
   result.status = ns.state.directory.StatusOf(*file, "");
   if (op.reopen_file().has_last()) {
