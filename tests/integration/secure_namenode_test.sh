@@ -8,7 +8,7 @@ if [ "${1:-}" != inside ] && [ "$(id -u)" = 0 ] &&
 fi
 . "$(dirname "$0")/../lib/cluster.sh"
 
-cd "$scratch"
+cd "$scratch" || exit
 if [ "${1:-}" = inside ]; then
   printf '%s::/:/bin/sh\n' root:x:0:0 carol:x:64001:64001 tusk-job:x:64002:64002 >passwd
   chmod a+rX . passwd
