@@ -1,0 +1,48 @@
+#!/usr/bin/env bash
+# RDDs, tables and libhdfs on an encrypted cluster, with each kind of login. With TUSK_DEEP=1 also training, streams,
+# Hive and a pair of NameNodes.
+# TIMEOUT: 300 s
+. "$(dirname "$0")/../lib/cluster.sh"
+. "$(dirname "$0")/../lib/tables.sh"
+pair=()
+if deep; then pair=(--ha); fi
+start_cluster --workers 1 --encrypt "${pair[@]}" -D tusk.security.trust-all-users=true
+account=$(id -un)
+for user in alice bob "$account"; do
+  tusk dfs -mkdir -p "/user/$user"
+  tusk dfs -chown "$user" "/user/$user"
+  tusk dfs -chmod 700 "/user/$user"
+done
+tusk token issue alice alice.token >/dev/null
+as_alice() { HADOOP_TOKEN_FILE_LOCATION=$scratch/alice.token "$@"; }
+program=$sources/tests/tables/secure_program.py
+locally=(tusk submit --master 'local[2]' --conf spark.tusk.sql.testPath=parquet)
+without_secret=(--conf "spark.hadoop.tusk.cluster.secret.file=$scratch/missing")
+
+echo "== a token, on workers"
+as_alice tusk submit --conf spark.tusk.sql.testPath=workers "$program" alice rdds tables libhdfs
+
+echo "== the cluster secret"
+HADOOP_USER_NAME=bob "${locally[@]}" "$program" bob rdds tables
+
+echo "== no login"
+expect_failure "${locally[@]}" "${without_secret[@]}" --conf spark.hadoop.tusk.security.unix-login=false \
+  "$program" "$account" rdds
+expect_contains "$failure" "you are not logged in"
+
+if deep; then
+  echo "== the Unix account, whatever name is claimed"
+  HADOOP_USER_NAME=bob "${locally[@]}" "${without_secret[@]}" "$program" "$account" rdds tables
+  echo "== the file of tusk login, with shuffles through HDFS"
+  tusk submit "${without_secret[@]}" --conf "spark.hadoop.tusk.security.token.file=$scratch/alice.token" \
+    --conf spark.tusk.sql.testPath=spill "$program" alice tables
+  echo "== a driver in a container"
+  as_alice tusk submit --deploy-mode cluster --conf spark.tusk.sql.testPath=workers "$program" alice tables training streams
+  echo "== Hive"
+  expect_equal "$(as_alice tusk hive -S --hiveconf hive.metastore.warehouse.dir=/user/alice/warehouse \
+    -e 'CREATE TABLE t AS SELECT current_user() AS name; SELECT * FROM t')" alice
+fi
+
+echo "== a token is revoked during a session"
+expect_failure as_alice "${locally[@]}" "$program" alice rdds tables revocation
+expect_contains "${failure##*$'\n'}" revoked

@@ -1,0 +1,77 @@
+"""secure_program.py USER STEP...: uses a secure cluster, as whose USER it is logged in. See secure_python_test.sh."""
+
+import os
+import subprocess
+import sys
+import uuid
+
+from pyspark.sql import SparkSession
+
+from tusk._tables.sail import server
+
+USER = sys.argv[1]
+spark = SparkSession.builder.getOrCreate()
+context = spark.sparkContext
+folder = f"{context._hadoop.get('fs.defaultFS')}/user/{USER}/{uuid.uuid4().hex}"
+
+
+def rdds():
+    assert context.sparkUser() == USER
+    context.parallelize("aba", 2).saveAsTextFile(f"{folder}/text")
+    assert context.textFile(f"{folder}/text").distinct().count() == 2
+
+
+def tables():
+    from pyspark.sql.connect import proto
+
+    assert spark.sql("SELECT current_user()").first()[0] == USER
+    spark.range(0, 100, 1, 2).write.parquet(f"{folder}/table")
+    assert spark.read.parquet(f"{folder}/table").distinct().count() == 100
+    # A query would hide a failure of Sail's own HDFS client, by falling back on ours. That client uses tokens only
+    # because it does not take "SIMPLE" for "simple".
+    read = proto.Relation(read={"data_source": {"format": "parquet", "paths": [f"{folder}/table/"]}})
+    for sail in list(server._servers):
+        sail.release_rivals()
+        assert sum(map(len, sail.execute(read, {}))) == 100
+
+
+def libhdfs():
+    from pyarrow.fs import HadoopFileSystem
+
+    import tusk.libhdfs
+
+    tusk.libhdfs.load()
+    files = HadoopFileSystem("default", 0)
+    with files.open_output_stream(f"/user/{USER}/by-arrow") as file:
+        file.write(b"tea")
+    assert files.open_input_file(f"/user/{USER}/by-arrow").read() == b"tea"
+
+
+def training():
+    from pyspark.ml.feature import VectorAssembler
+    from pyspark.ml.regression import LinearRegression, LinearRegressionModel
+
+    points = spark.read.parquet(f"{folder}/table").selectExpr("id", "2.0D * id AS label")
+    LinearRegression().fit(VectorAssembler(inputCols=["id"], outputCol="features").transform(points)).save(
+        f"{folder}/m"
+    )
+    assert round(LinearRegressionModel.load(f"{folder}/m").coefficients[0]) == 2
+
+
+def streams():
+    writer = spark.readStream.schema("id long").parquet(f"{folder}/table").writeStream.trigger(availableNow=True)
+    writer.start(f"{folder}/copy", checkpointLocation=f"{folder}/checkpoint").awaitTermination()
+    assert spark.read.parquet(f"{folder}/copy").count() == 100
+
+
+def revocation():
+    """It ends with the error of the first query that is refused."""
+    table = spark.read.parquet(f"{folder}/table")
+    of_administrator = {name: value for name, value in os.environ.items() if name != "HADOOP_TOKEN_FILE_LOCATION"}
+    subprocess.run(["tusk", "token", "revoke", USER], env=of_administrator, check=True)
+    while True:
+        table.collect()
+
+
+for step in sys.argv[2:]:
+    globals()[step]()
