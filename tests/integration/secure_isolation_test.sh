@@ -75,6 +75,7 @@ expect_equal "$(for user in {1..8} {1..8}; do as teacher $helper --id-of "user $
 echo "--- jobs of two users shuffle, each with a cache of their own"
 restart_nodemanager
 as teacher hdfs dfs -put - /tmp/words <<<"a b a"
+as teacher hdfs dfs -chmod 1777 /tmp
 for user in teacher alice; do
   as $user tusk job run --mode disk wordcount /tmp/words /tmp/$user >job.log 2>&1 || fail "$(cat job.log)"
   expect_equal "$(as $user hdfs dfs -cat "/tmp/$user/part-*" | sort | xargs)" "a 2 b 1"
