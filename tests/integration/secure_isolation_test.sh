@@ -81,6 +81,8 @@ for user in teacher alice; do
   expect_equal "$(as $user hdfs dfs -cat "/tmp/$user/part-*" | sort | xargs)" "a 2 b 1"
   expect_contains "$(find "$worker/local/usercache/$user/filecache")" libtusk.so
 done
+expect_failure as alice tusk job run -fs file:/// -D "yarn.app.mapreduce.am.staging-dir=$board/staging" wordcount /etc/passwd counts
+expect_contains "$failure" "is refused where jobs have a user of their own"
 
 echo "--- a job reaches its user's files and processes, and no others"
 job alice waiting >waiting.out <<END &
@@ -95,7 +97,7 @@ END
 waiting=$!
 eventually 60 test -s "$board/where"
 read -r pid work logs <"$board/where"
-of_alice=("$work"/{own,launch_container.sh,../output} "$logs/notes" "$worker/local/usercache/alice/filecache"
+of_alice=("$work"/{own,container_tokens,../output} "$logs/notes" "$worker/local/usercache/alice/filecache"
   "$board/waiting" "/proc/$pid/environ")
 of_daemons=("$(conf_value tusk.cluster.secret.file)" "$worker"/{data,local/nmPrivate} "$cluster"/logs/*.log "$home/exam")
 ls -d "${of_daemons[@]}" >/dev/null
