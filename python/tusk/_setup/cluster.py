@@ -9,7 +9,7 @@ from pathlib import Path
 from tusk import _installation
 
 # These would make a command act as somebody else.
-IDENTITY_VARIABLES = ("HADOOP_TOKEN_FILE_LOCATION", "HADOOP_USER_NAME", "HADOOP_PROXY_USER")
+_IDENTITY_VARIABLES = ("HADOOP_TOKEN_FILE_LOCATION", "HADOOP_USER_NAME", "HADOOP_PROXY_USER")
 
 
 class CommandError(OSError):
@@ -43,7 +43,7 @@ class Cluster:
 
     def run(self, *words: str | Path, input_text: str = "") -> str:
         """Returns the output of `tusk WORDS`."""
-        variables = {name: value for name, value in os.environ.items() if name not in IDENTITY_VARIABLES}
+        variables = {name: value for name, value in os.environ.items() if name not in _IDENTITY_VARIABLES}
         if self.user:
             variables["HADOOP_USER_NAME"] = self.user
         command = [program(), "--config", self.folder, *words]

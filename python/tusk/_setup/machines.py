@@ -15,7 +15,7 @@ from urllib.parse import urlsplit
 from tusk._setup import addresses, files, homes, services, site_files
 from tusk._setup.cluster import Cluster, CommandError
 
-USUAL_REPLICATION = 3
+_USUAL_REPLICATION = 3
 
 _HERE = Cluster(services.CONFIGURATION, services.ACCOUNT)
 _SECRET_KEY = "tusk.cluster.secret.file"
@@ -50,8 +50,8 @@ def set_up_master(address: str | None, workers: int | None, encrypt: bool) -> No
     keys.update(_address_keys(address))
     is_new = _needs_formatting()
     if is_new:
-        workers = workers or USUAL_REPLICATION
-        keys["dfs.replication"] = str(min(workers, USUAL_REPLICATION))
+        workers = workers or _USUAL_REPLICATION
+        keys["dfs.replication"] = str(min(workers, _USUAL_REPLICATION))
     site_files.update(_HERE.folder, keys)
     if not Path(_HERE.setting(_SECRET_KEY)).exists():
         _store_secret(f"{secrets.token_hex(_SECRET_BYTES)}\n".encode())
@@ -66,6 +66,8 @@ def set_up_master(address: str | None, workers: int | None, encrypt: bool) -> No
     print(f"The master runs at {_master_host(_HERE)}. It admits only root, and those whom `tusk users add` enrols.")
     if workers:
         print_join_codes(_HERE, workers)
+    else:
+        print("`sudo tusk setup codes` prints a join code for another worker.")
 
 
 def set_up_worker(master: str | None) -> None:
