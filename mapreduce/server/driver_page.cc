@@ -64,8 +64,11 @@ Status DriverPage::Start(const Configuration& configuration, const ClusterLinks&
 Status DriverPage::CheckVisitor(const HttpRequest& request) const {
   if (!proxy_key_.empty()) {
     const int64_t now_seconds = Clock::Real()->WallMillis() / 1000;
-    return CheckFileRequest(request, /*host_port=*/"", proxy_key_, now_seconds)
-        .WithContext("open this page through the ResourceManager, by the link that the job prints");
+    if (CheckFileRequest(request, /*host_port=*/"", proxy_key_, now_seconds).ok())
+      return Status::Ok();
+    return UnauthenticatedError(
+        "this page admits only the ResourceManager: use the link that the job prints, and if you "
+        "did, compare the two machines' clocks");
   }
   if (!secure_) return Status::Ok();
   // The ResourceManager may run as the same user, and any job can name this address as its own.
