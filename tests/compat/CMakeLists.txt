@@ -26,6 +26,7 @@ tusk_shell_test(compat.contract contract_test.sh LABELS compat TIMEOUT 120)
 tusk_shell_test(compat.libhdfs libhdfs_test.sh LABELS compat TIMEOUT 120)
 tusk_shell_test(compat.protocol_calls protocol_calls_test.sh LABELS compat TIMEOUT 20)
 tusk_shell_test(compat.distcp distcp_test.sh LABELS compat TIMEOUT 60)
+tusk_shell_test(compat.secure_clients secure_clients_test.sh LABELS compat TIMEOUT 300)
 tusk_shell_test(compat.hbase hbase_test.sh LABELS compat TIMEOUT 80)
 tusk_shell_test(compat.airflow airflow_test.sh LABELS compat TIMEOUT 80)
 

@@ -1,0 +1,194 @@
+"""Calls everything that listens on this host: without credentials, as bob, and as alice, who owns what is asked for.
+
+Servers log their tables of methods and routes at level debug. A port that logs none must be known here.
+"""
+
+import collections
+import contextlib
+import http.client
+import re
+import socket
+import subprocess
+import unittest
+from pathlib import Path
+
+import grpc
+import targets
+import wire
+
+MANUAL = wire.ROOT / "docs/operations/security.md"
+DATA_PORT = 9866
+JOURNAL_PORTS = {8485, 8486, 8487}
+MALFORMED = b"\xff"  # It passes the check of access, but no handler runs.
+DENIED = re.compile(r"AccessControlException|AuthorizationException|InvalidToken")
+# These answer everybody, but only with the caller's own things.
+FILTERED = set()
+
+Listener = collections.namedtuple("Listener", "address command")
+Rule = collections.namedtuple("Rule", "address names access")
+
+
+def listening(*options):
+    """Yields the local address of each socket, and the command line of its process."""
+    for line in subprocess.check_output(["ss", "-Hlnp", *options], text=True).splitlines():
+        pid = re.search(r"pid=(\d+)", line)[1]
+        yield line.split()[4], Path(f"/proc/{pid}/cmdline").read_text()
+
+
+def logged_rules():
+    """Returns the words of each rule by port."""
+    rules = collections.defaultdict(set)
+    for log in [*Path().glob("cluster/logs/*"), *Path().glob("**/syslog")]:
+        for port, words in re.findall(r"access rule port=(\d+) (.*)", log.read_text()):
+            rules[int(port)].add(tuple(words.split()))
+    return rules
+
+
+def exchange(address, request):
+    """Returns the first bytes of the answer."""
+    with socket.create_connection(address, wire.TIMEOUT_SECONDS) as connection, contextlib.suppress(ConnectionError):
+        connection.sendall(request)
+        return connection.recv(4096)
+    return b""
+
+
+class PortsTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.targets = targets.Targets()
+        cls.enterClassContext(targets.running_session())
+        cls.rules = collections.defaultdict(list)
+        cls.without_table = []
+        logged = logged_rules()
+        for text, command in listening("-t", "-u"):
+            host, port = text.rsplit(":", 1)
+            address = (host.strip("[]").removeprefix("::ffff:").replace("0.0.0.0", "127.0.0.1"), int(port))
+            for kind, *names, access in sorted(logged[int(port)]):
+                cls.rules[kind].append(Rule(address, names, access))
+            if not logged[int(port)]:
+                cls.without_table.append(Listener(address, command))
+        print({kind: len(rules) for kind, rules in cls.rules.items()}, len(cls.without_table), "other ports")
+
+    def check_each(self, kind, at_least, check):
+        self.assertGreaterEqual(len(self.rules[kind]), at_least)
+        for rule in self.rules[kind]:
+            with self.subTest(rule):
+                self.assertNotEqual(rule.access, "nobody", "it declares no access")
+                check(rule)
+
+    def test_only_what_the_manual_lists_is_public(self):
+        section = MANUAL.read_text().split("## What is public")[1].split("\n## ")[0]
+        public = {rule.names[1] for rule in self.rules["rpc"] + self.rules["http"] if rule.access == "public"}
+        self.assertEqual(public, set(re.findall(r"`(/[^`]*)`", section)))
+
+    def test_rpc_methods(self):
+        self.check_each("rpc", 300, self.check_rpc_method)
+        self.assertEqual(targets.tusk("dfs", "-cat", targets.FILE, user="alice"), "words\n")
+        # These calls change her file, and the last ones cancel her token.
+        owned = [rule for rule in self.rules["rpc"] if rule.access == "owner"]
+        for rule in owned:
+            with self.subTest(rule):
+                cancels = rule.names[1] == "cancelDelegationToken"
+                self.assertNotRegex(self.rpc(rule, self.targets.alice, MALFORMED if cancels else None), DENIED)
+
+    def check_rpc_method(self, rule):
+        self.assertIn("SIMPLE authentication is not enabled", self.rpc(rule, None))
+        if rule.names[0].endswith("ProtocolMetaInfoPB"):  # It answers whomever the port has admitted.
+            return
+        as_bob = self.rpc(rule, self.targets.bob)
+        if rule.access == "user" or rule.names[1] in FILTERED:
+            self.assertNotRegex(as_bob, DENIED)
+        elif "StandbyException" not in as_bob:
+            self.assertRegex(as_bob, DENIED)
+        if rule.access in ("administrator", "daemon"):
+            self.assertIn("InvalidProtocolBuffer", self.rpc(rule, self.targets.administrator, MALFORMED))
+
+    def rpc(self, rule, token, request=None):
+        protocol, method, request_type = rule.names
+        try:
+            answer = wire.call(rule.address, token, protocol, method, request or self.targets.request(request_type))
+        except wire.RemoteError as error:
+            return str(error)
+        return f"answered {answer}"
+
+    def test_http_routes(self):
+        self.check_each("http", 100, self.check_http_route)
+
+    def check_http_route(self, rule):
+        if rule.access == "public":
+            return
+        refusals = (401, 403)
+        if rule.access == "signed":
+            refusals += (400, 404)  # These routes look for a job's secret before they check its signature.
+        self.assertIn(self.http(rule, None), refusals)
+        as_bob = self.http(rule, self.targets.bob)
+        if rule.access == "user" or rule.names[1] in FILTERED:
+            self.assertNotIn(as_bob, refusals)
+        elif as_bob != "standby":
+            self.assertIn(as_bob, refusals)
+        if rule.access != "signed":
+            allowed = self.targets.administrator if rule.access == "administrator" else self.targets.alice
+            self.assertNotIn(self.http(rule, allowed), refusals)
+
+    def http(self, rule, token):
+        method, pattern = rule.names
+        headers = {"Authorization": f"Bearer {token.url_form}"} if token else {}
+        with contextlib.closing(http.client.HTTPConnection(*rule.address, timeout=wire.TIMEOUT_SECONDS)) as server:
+            server.request(method.replace("*", "GET"), self.targets.url_path(pattern), headers=headers)
+            answer = server.getresponse()
+            body = answer.read()
+        return "standby" if answer.status >= 300 and b"standby" in body.lower() else answer.status
+
+    def test_grpc_methods(self):
+        self.check_each("grpc", 8, lambda rule: self.check_grpc_method(rule.address, rule.names[0]))
+
+    def check_grpc_method(self, address, method):
+        with grpc.insecure_channel("{}:{}".format(*address), [("grpc.enable_http_proxy", 0)]) as channel:
+            with self.assertRaisesRegex(grpc.RpcError, "shows no cluster secret"):
+                channel.unary_unary(method)(b"")
+
+    def test_other_ports(self):
+        self.assertTrue(any("sail" in listener.command for listener in self.without_table))
+        for address, command in self.without_table:
+            with self.subTest((address, command)):
+                if address[1] == DATA_PORT:
+                    self.check_data_port(address)
+                elif address[1] in JOURNAL_PORTS:  # The secret is checked before the method is looked up.
+                    self.check_grpc_method(address, "/any/method")
+                else:
+                    self.check_session_port(address, command)
+
+    def check_data_port(self, address):
+        operations = {80: "WriteBlock", 81: "ReadBlock", 85: "BlockChecksum", 86: "TransferBlock"}
+
+        def status(code, token):
+            request = self.targets.request(f"hdfs.Op{operations[code]}Proto")
+            header = getattr(request.header, "baseHeader", request.header)
+            header.block.CopyFrom(self.targets.file_block.b)
+            if token:
+                header.token.CopyFrom(token)
+            answer = exchange(address, bytes([0, 28, code]) + wire.delimited(request))
+            return str(wire.parse_delimited("hdfs.BlockOpResponseProto", answer)[0])
+
+        for code in operations:
+            self.assertIn("ERROR_ACCESS_TOKEN", status(code, None))
+            expected = "SUCCESS" if code in (81, 85) else "ERROR_ACCESS_TOKEN"
+            self.assertIn(expected, status(code, self.targets.file_block.blockToken))
+
+    def check_session_port(self, address, command):
+        self.assertIn("python", command, "this port has no rule")
+        tls_alert = b"\x15"
+        for request in (b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", b"GET / HTTP/1.0\r\n\r\n"):
+            self.assertIn(exchange(address, request)[:1], (b"", tls_alert))
+
+    def test_unix_sockets(self):
+        """The DataNode's needs block tokens, and the NameNodes' log in the caller's own account."""
+        for path, command in listening("-x"):
+            if "tusk-datanode" in command or path.startswith("@tusk-login-"):
+                continue
+            with self.subTest((path, command)):
+                self.assertEqual(Path(path).parent.stat().st_mode & 0o077, 0, "other accounts can reach it")
+
+
+if __name__ == "__main__":
+    unittest.main()
