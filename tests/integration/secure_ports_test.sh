@@ -7,6 +7,6 @@
 make_hosts 1 dns  # On a host of its own, every socket belongs to the test.
 export HADOOP_CONF_DIR=$scratch/cluster/conf TMPDIR=$scratch
 on node1 tusk cluster start --dir "$scratch/cluster" --secure --ha --workers 1 \
-  -D tusk.security.trust-all-users=true -D tusk.log.level=debug >/dev/null
+  -D tusk.security.trust-all-users=true -D tusk.log.level=debug -D yarn.webapp.enable-rest-app-submissions=true >/dev/null
 on node1 env -C "$scratch" PYTHONPATH="$TUSK_SQL_PACKAGES" python3 "$sources/tests/security/ports.py"
 on node1 tusk cluster stop --dir "$scratch/cluster" >/dev/null

@@ -2,6 +2,7 @@
 # Users get right results while others pre-empt them and daemons fail: for a minute, or five with TUSK_DEEP=1.
 #   soak_test.sh [--ha] [--hosts] [arguments of ../soak/soak.py]
 # --ha gives each master a standby. --hosts needs root, and adds disks that fill up or are not mounted.
+# With TUSK_TEST_SECURITY=secure or encrypted, users log in by tokens. Keys roll each minute, and jobs' tokens last less than that.
 # TIMEOUT: 900 s
 . "$(dirname "$0")/../lib/cluster.sh"
 . "$(dirname "$0")/../lib/hosts.sh"
@@ -13,6 +14,10 @@ chmod 755 "$scratch"
 settings=(dfs.replication=2 dfs.blocksize=1m dfs.client.block.write.replace-datanode-on-failure.best-effort=true
   tusk.datanode.volume.capacity=500m tusk.namenode.balancer.deletion-delay=5s
   yarn.nodemanager.resource.cpu-vcores=1 yarn.nodemanager.resource.memory-mb=1536)
+
+if [ -n "${TUSK_TEST_SECURITY:-}" ]; then
+  settings+=(tusk.security.{enabled,trust-all-users}=true tusk.security.key.roll-interval=1m tusk.security.job-token.renew-interval=2s)
+fi
 
 format_pair() {
   local host
@@ -53,6 +58,11 @@ prepare_hosts() {
   else
     NAMENODE_HTTP=node1:9870
     settings+=(fs.defaultFS=hdfs://node1:8020 yarn.resourcemanager.hostname=node1)
+  fi
+  if [ "${TUSK_TEST_SECURITY:-}" = encrypted ]; then
+    site core tusk.cluster.secret.file "$scratch/secret" tusk.security.enabled true tusk.security.encryption true
+    tusk token authority >"$scratch/ca.pem"
+    settings+=(tusk.security.encryption=true "tusk.tls.authority.file=$scratch/ca.pem")
   fi
   local pairs=() setting
   for setting in "${settings[@]}"; do pairs+=("${setting%%=*}" "${setting#*=}"); done

@@ -20,9 +20,16 @@ MANUAL = wire.ROOT / "docs/operations/security.md"
 DATA_PORT = 9866
 JOURNAL_PORTS = {8485, 8486, 8487}
 MALFORMED = b"\xff"  # It passes the check of access, but no handler runs.
-DENIED = re.compile(r"AccessControlException|AuthorizationException|InvalidToken")
-# These answer everybody, but only with the caller's own things.
-FILTERED = set()
+DENIED = re.compile(r"AccessControlException|AuthorizationException|Invalid(Block)?Token")
+WRONG_WRITER = re.compile("LeaseExpiredException")
+# These have no owner's thing to refuse here: they work on the caller's own, redirect, or are not supported.
+WITHOUT_TARGET = {"getSnapshottableDirListing", "renewLease", "reportBadBlocks", "setErasureCodingPolicy"}
+WITHOUT_TARGET |= {"submitApplication", "/ws/v1/cluster/apps", "/ws/v1/cluster/apps/new-application"}
+WITHOUT_TARGET |= {"/", "/jobhistory", "/proxy/redirect/{id}/{rest*}"}
+# The history server has these for Java's jobs, of which alice has none.
+WITHOUT_TARGET |= {"getCounters", "getDiagnostics", "getJobReport", "getTaskAttemptCompletionEvents", "getTaskReports"}
+# As alice, the first would end her token, and the second needs a running application.
+NOT_RUN_AS_OWNER = {"cancelDelegationToken", "tuskGetMasterCredentials"}
 
 Listener = collections.namedtuple("Listener", "address command")
 Rule = collections.namedtuple("Rule", "address names access")
@@ -32,7 +39,9 @@ def listening(*options):
     """Yields the local address of each socket, and the command line of its process."""
     for line in subprocess.check_output(["ss", "-Hlnp", *options], text=True).splitlines():
         pid = re.search(r"pid=(\d+)", line)[1]
-        yield line.split()[4], Path(f"/proc/{pid}/cmdline").read_text()
+        parent = re.search(r"PPid:\s+(\d+)", Path(f"/proc/{pid}/status").read_text())[1]
+        # A session binds Sail's unix socket through a descriptor of its own.
+        yield line.split()[4].replace("/proc/self/", f"/proc/{parent}/"), Path(f"/proc/{pid}/cmdline").read_text()
 
 
 def logged_rules():
@@ -42,6 +51,10 @@ def logged_rules():
         for port, words in re.findall(r"access rule port=(\d+) (.*)", log.read_text()):
             rules[int(port)].add(tuple(words.split()))
     return rules
+
+
+def admits_bob(rule):
+    return rule.access == "user" or (rule.access == "owner" and rule.names[1] in WITHOUT_TARGET)
 
 
 def exchange(address, request):
@@ -83,22 +96,23 @@ class PortsTest(unittest.TestCase):
 
     def test_rpc_methods(self):
         self.check_each("rpc", 300, self.check_rpc_method)
+        self.assertIn(targets.OPEN_FILE, targets.tusk("dfsadmin", "-listOpenFiles"))
         self.assertEqual(targets.tusk("dfs", "-cat", targets.FILE, user="alice"), "words\n")
-        # These calls change her file, and the last ones cancel her token.
+        # These calls change her file.
         owned = [rule for rule in self.rules["rpc"] if rule.access == "owner"]
         for rule in owned:
             with self.subTest(rule):
-                cancels = rule.names[1] == "cancelDelegationToken"
-                self.assertNotRegex(self.rpc(rule, self.targets.alice, MALFORMED if cancels else None), DENIED)
+                request = MALFORMED if rule.names[1] in NOT_RUN_AS_OWNER else None
+                self.assertNotRegex(self.rpc(rule, self.targets.alice, request), DENIED)
 
     def check_rpc_method(self, rule):
         self.assertIn("SIMPLE authentication is not enabled", self.rpc(rule, None))
         if rule.names[0].endswith("ProtocolMetaInfoPB"):  # It answers whomever the port has admitted.
             return
         as_bob = self.rpc(rule, self.targets.bob)
-        if rule.access == "user" or rule.names[1] in FILTERED:
+        if admits_bob(rule):
             self.assertNotRegex(as_bob, DENIED)
-        elif "StandbyException" not in as_bob:
+        elif "StandbyException" not in as_bob and not WRONG_WRITER.search(as_bob):
             self.assertRegex(as_bob, DENIED)
         if rule.access in ("administrator", "daemon"):
             self.assertIn("InvalidProtocolBuffer", self.rpc(rule, self.targets.administrator, MALFORMED))
@@ -122,7 +136,7 @@ class PortsTest(unittest.TestCase):
             refusals += (400, 404)  # These routes look for a job's secret before they check its signature.
         self.assertIn(self.http(rule, None), refusals)
         as_bob = self.http(rule, self.targets.bob)
-        if rule.access == "user" or rule.names[1] in FILTERED:
+        if admits_bob(rule):
             self.assertNotIn(as_bob, refusals)
         elif as_bob != "standby":
             self.assertIn(as_bob, refusals)
@@ -133,10 +147,14 @@ class PortsTest(unittest.TestCase):
     def http(self, rule, token):
         method, pattern = rule.names
         headers = {"Authorization": f"Bearer {token.url_form}"} if token else {}
+        headers["Content-Type"] = "application/json"
+        kill = '{"state": "KILLED"}' if method == "PUT" else None
         with contextlib.closing(http.client.HTTPConnection(*rule.address, timeout=wire.TIMEOUT_SECONDS)) as server:
-            server.request(method.replace("*", "GET"), self.targets.url_path(pattern), headers=headers)
+            server.request(method.replace("*", "GET"), self.targets.url_path(pattern), kill, headers)
             answer = server.getresponse()
             body = answer.read()
+        if pattern == "/fsck" and b"Permission denied" in body:  # As in Hadoop, its report has the refusal.
+            return 403
         return "standby" if answer.status >= 300 and b"standby" in body.lower() else answer.status
 
     def test_grpc_methods(self):
@@ -162,13 +180,13 @@ class PortsTest(unittest.TestCase):
         operations = {80: "WriteBlock", 81: "ReadBlock", 85: "BlockChecksum", 86: "TransferBlock"}
 
         def status(code, token):
-            request = self.targets.request(f"hdfs.Op{operations[code]}Proto")
+            request = self.targets.request(f"datatransfer.Op{operations[code]}Proto")
             header = getattr(request.header, "baseHeader", request.header)
             header.block.CopyFrom(self.targets.file_block.b)
             if token:
                 header.token.CopyFrom(token)
             answer = exchange(address, bytes([0, 28, code]) + wire.delimited(request))
-            return str(wire.parse_delimited("hdfs.BlockOpResponseProto", answer)[0])
+            return str(wire.parse_delimited("datatransfer.BlockOpResponseProto", answer)[0])
 
         for code in operations:
             self.assertIn("ERROR_ACCESS_TOKEN", status(code, None))

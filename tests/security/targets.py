@@ -16,6 +16,24 @@ LEASE_HOLDER = "client-of-alice"
 CLIENT_PROTOCOL = "org.apache.hadoop.hdfs.protocol.ClientProtocol"
 
 
+# Values by the name of a field, which is set even if it is optional.
+FIELDS = {"src": FILE, "filename": FILE, "dst": f"{HOME}/other", "blockSize": 1 << 20, "offset": 0, "perm": 0o600}
+FIELDS |= {"policyName": "HOT", "clientName": LEASE_HOLDER, "client": LEASE_HOLDER, "holder": LEASE_HOLDER}
+# What some requests need besides, so that they get as far as the check of the caller.
+EXTRA_FIELDS = {
+    "AbandonBlock": {"src": OPEN_FILE},
+    "AddBlock": {"src": OPEN_FILE},
+    "Complete": {"src": OPEN_FILE},
+    "Concat": {"srcs": [OPEN_FILE]},
+    "Fsync": {"src": OPEN_FILE},
+    "GetAdditionalDatanode": {"src": OPEN_FILE},
+    "GetBatchedListing": {"paths": [HOME]},
+    "Selection": {"owner": b"alice"},
+    "SetSafeMode": {"action": "SAFEMODE_GET"},
+    "SetXAttr": {"xAttr": {"namespace": "USER", "name": "a"}, "flag": 1},
+}
+
+
 def environment_of(user):
     return {**os.environ, "HADOOP_TOKEN_FILE_LOCATION": os.path.abspath(f"{user}.token")} if user else None
 
@@ -57,8 +75,8 @@ class Targets:
         self.cluster_id = int(re.search(r"application_(\d+)_0001", output)[1])
 
         self.file_block = self._call_namenode("getBlockLocations", length=1).locations.blocks[0]
-        self._call_namenode("create", src=OPEN_FILE, blockSize=1 << 20)
-        self.open_block = self._call_namenode("addBlock", src=OPEN_FILE).block.b
+        self._call_namenode("create", src=OPEN_FILE)
+        self.open_block = self._call_namenode("addBlock").block.b
 
     def _call_namenode(self, method, **fields):
         name = "hdfs." + method[0].upper() + method[1:]
@@ -71,6 +89,8 @@ class Targets:
     def request(self, type_name):
         request = wire.message(type_name)
         self._fill(request)
+        name = request.DESCRIPTOR.name.removesuffix("RequestProto")
+        request.MergeFrom(wire.message(type_name, **EXTRA_FIELDS.get(name, {})))
         return request
 
     def _fill(self, message):
@@ -83,7 +103,8 @@ class Targets:
             message.MergeFrom(type(message)(identifier=self.alice.identifier, password=self.alice.password))
         for field in message.DESCRIPTOR.fields:
             is_id = kind.endswith("IdProto") or field.message_type and field.message_type.name.endswith("IdProto")
-            if field.is_repeated or message.HasField(field.name) or not (field.is_required or is_id):
+            is_needed = field.is_required or is_id or field.name in FIELDS
+            if field.is_repeated or message.HasField(field.name) or not is_needed:
                 continue
             if field.message_type:
                 self._fill(getattr(message, field.name))
@@ -91,17 +112,17 @@ class Targets:
                 setattr(message, field.name, self._value(field))
 
     def _value(self, field):
+        if field.name in FIELDS:
+            return FIELDS[field.name]
         if field.enum_type:
             return field.enum_type.values[0].number
         if field.type == field.TYPE_BYTES:
             return b""
         if field.type == field.TYPE_STRING:
-            if field.name in ("clientName", "client", "holder"):
-                return LEASE_HOLDER
             return "name" if field.name.endswith(("Name", "Snapshot")) else FILE
         if field.type == field.TYPE_BOOL:
             return False
-        return {"cluster_timestamp": self.cluster_id, "offset": 0, "perm": 0o600}.get(field.name, 1)
+        return self.cluster_id if field.name == "cluster_timestamp" else 1
 
     def url_path(self, pattern):
         """A path that matches a route's pattern, with the parameters that any route may need."""
@@ -115,4 +136,4 @@ class Targets:
             "path*": FILE[1:],
         }
         path = re.sub(r"\{(.*?)\}", lambda name: values.get(name[1], "x"), pattern)
-        return f"{path}?op=OPEN&path={FILE}&user.name=root&ugi=root&namenoderpcaddress=ns1"
+        return f"{path}?op=OPEN&path={HOME}&user.name=root&ugi=root&namenoderpcaddress=ns1"

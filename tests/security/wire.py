@@ -30,7 +30,7 @@ _POOL = _load_messages()
 
 
 def message(name, **fields):
-    descriptor = _POOL.FindMessageTypeByName("tusk.proto." + name.removeprefix("tusk.proto."))
+    descriptor = _POOL.FindMessageTypeByName(name if name.startswith("tusk.") else f"tusk.proto.{name}")
     return message_factory.GetMessageClass(descriptor)(**fields)
 
 

@@ -1,5 +1,6 @@
 """Runs Tusk's commands as one of the cluster's users."""
 
+import getpass
 import os
 import shutil
 import subprocess
@@ -9,6 +10,7 @@ from pathlib import Path
 HANG_SECONDS = 180 * int(os.environ.get("TUSK_SLOWDOWN", 1))
 PROGRAMS = Path(__file__).resolve().with_name("programs.py")
 SCRATCH = Path(os.environ["SOAK_SCRATCH"])
+SECURITY = os.environ.get("TUSK_TEST_SECURITY", "")
 HOSTS = dict(entry.split("=") for entry in os.environ.get("SOAK_HOSTS", "").split())  # Their first processes.
 
 
@@ -40,6 +42,16 @@ class User:
             shutil.chown(home, account)
             self.environment["HOME"] = str(home)
             self.prefix += become
+        if SECURITY and name != getpass.getuser():
+            self._log_in(account)
+
+    def _log_in(self, account):
+        token = SCRATCH / f"{self.name}.token"
+        if not token.exists():
+            patiently(User(getpass.getuser()).run, "tusk", "token", "issue", self.name, token)
+        if "setpriv" in self.prefix:
+            shutil.chown(token, account)
+        self.environment["HADOOP_TOKEN_FILE_LOCATION"] = str(token)
 
     def start(self, *command):
         pipes = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)

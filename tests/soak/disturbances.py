@@ -3,7 +3,7 @@
 import contextlib
 import time
 
-from commands import PROGRAMS, Failed, User, output_of, patiently
+from commands import PROGRAMS, SCRATCH, SECURITY, Failed, User, output_of, patiently
 
 VISITORS = ("dee", "eve", "fay", "gil", "hal", "ivy")
 
@@ -12,6 +12,29 @@ def visitors_preempt(soak, draw):
     small = ("--executor-memory", "256m", "--conf", "spark.executor.memoryOverhead=0")
     for visit in [User(name).start("tusk", "submit", *small, PROGRAMS, "visit", 8) for name in VISITORS]:
         output_of(visit)
+
+
+def revoke_a_visitor(soak, draw):
+    """Her job ends and her token stops working. A new token admits her again."""
+    visitor = User(draw.choice(VISITORS))
+
+    def has_a_job():
+        return visitor.name.encode() in patiently(soak.admin.run, "yarn", "application", "-list").split()
+
+    visit = visitor.start("tusk", "submit", PROGRAMS, "visit", 600)
+    while not has_a_job():
+        assert visit.poll() is None, visit.stderr.read()
+        time.sleep(1)
+    soak.admin.run("tusk", "token", "revoke", visitor.name)
+    deadline = time.monotonic() + 60
+    while has_a_job():
+        assert time.monotonic() < deadline, "a revoked user's job still runs"
+        time.sleep(1)
+    visit.terminate()
+    visit.communicate()
+    errors = visitor.start("hdfs", "dfs", "-ls", "/").communicate()[1]
+    assert b"revoked" in errors, errors
+    (SCRATCH / f"{visitor.name}.token").unlink()
 
 
 def snapshot(soak, draw):
@@ -87,4 +110,6 @@ def boot_without_a_disk(soak, draw):
 
 
 ANYWHERE = [visitors_preempt, snapshot, balance, restart_or_kill, restart_or_kill, freeze, reboot_namenodes]
+if SECURITY:
+    ANYWHERE.append(revoke_a_visitor)
 WITH_OWN_DISKS = [fill_a_disk, boot_without_a_disk]

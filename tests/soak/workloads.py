@@ -10,10 +10,11 @@ import time
 from concurrent.futures import ThreadPoolExecutor, wait
 from pathlib import Path
 
-from commands import HANG_SECONDS, PROGRAMS, Failed, output_of, patiently
+from commands import HANG_SECONDS, PROGRAMS, SECURITY, Failed, output_of, patiently
 
 BUILD = Path(os.environ["TUSK_BIN"]).parent
-WEBHDFS = f"webhdfs://{os.environ['NAMENODE_HTTP']}"
+WEBHDFS_SCHEME = "swebhdfs" if SECURITY == "encrypted" else "webhdfs"
+WEBHDFS = f"{WEBHDFS_SCHEME}://{os.environ['NAMENODE_HTTP']}"
 
 
 @contextlib.contextmanager
