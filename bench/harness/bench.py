@@ -36,6 +36,7 @@ class Bench:
         self.programs = self.build / "bin"
         self.references = self.build / "bench"
         self.base_port = options.base_port
+        self.secure = False  # Whether its clusters start in secure mode.
         # False when two builds are compared: no reference runs then, and no answer can be compared with one.
         self.with_references = not options.against
         # Encloses each run. When two builds are compared, it lets the other build take its turn.

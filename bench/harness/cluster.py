@@ -34,7 +34,9 @@ class Cluster:
         self.bench = bench
         self.ha = ha
         self.workers = workers
-        self.settings = settings or {}
+        self.settings = dict(settings or {})
+        if bench.secure:
+            self.settings["tusk.security.enabled"] = "true"
         self.dir = bench.new_folder("cluster")
         self.base_port = 0
         self.env = dict(os.environ, HADOOP_CONF_DIR=str(self.dir / "conf"))
@@ -84,7 +86,8 @@ class Cluster:
         return self.base_port + offset
 
     def namenode_bean(self, name):
-        return bean(self.port(2), f"Hadoop:service=NameNode,name={name}")
+        login = "&delegation=" + self.tusk("token", "print").stdout.strip() if self.bench.secure else ""
+        return bean(self.port(2), f"Hadoop:service=NameNode,name={name}{login}")
 
 
 class Job:

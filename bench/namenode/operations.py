@@ -62,7 +62,7 @@ def measure(bench):
 
 def all_operations(cluster, batches):
     """One round of each. Appends to `batches` how many creates the NameNode wrote with one sync."""
-    where = cluster.bench, cluster.port(0), cluster.daemons()["namenode"]
+    where = cluster.bench, cluster.env, cluster.port(0), cluster.daemons()["namenode"]
     folder = f"/bench{next(FOLDERS)}"
     load(*where, "mkdirs", folder)
     before = syncs_of(cluster)
@@ -74,14 +74,14 @@ def all_operations(cluster, batches):
 
 def all_references(bench, server, batch):
     """The empty handler's figures, and the calls per second that the disk allows in batches of this size."""
-    return (load(bench, server.port, server.process.pid, "getFileInfo", "/bench")
+    return (load(bench, None, server.port, server.process.pid, "getFileInfo", "/bench")
             | {how: batch * sync_rate(bench, how, batch) for how in ("append", "overwrite")})
 
 
-def load(bench, port, pid, operation, folder):
+def load(bench, env, port, pid, operation, folder):
     done = run([bench.references / "bench_rpc_load", "--server", f"127.0.0.1:{port}", "--pid", pid,
                 "--operation", operation, "--clients", CLIENTS, "--calls", CALLS, "--directory",
-                folder])
+                folder], env=env)
     [found] = json_lines(done.stdout)
     return found
 
