@@ -60,7 +60,9 @@ printf '%s\n' username ann bo Ann >roster.csv
 refused "ann is on lines 2 and 4" tusk users add roster.csv
 refused "No such file" hdfs dfs -ls /user/bo
 printf '%s\n' username ann bo >roster.csv
+HADOOP_USER_NAME=cy hdfs dfs -mkdir -p /tmp/hadoop-yarn/staging/bo/.staging
 tusk users add roster.csv --quota 1g
+expect_equal "$(hdfs dfs -ls /tmp/hadoop-yarn/staging/bo)" "" "what cy has left in bo's staging folder"
 said=$(findings)
 [[ $said != *"of the homes"* && $said != *"no effect"* && $said != *"problem: the "* ]] || fail "$said"
 head -c 500 logins/ann.tusk >short.tusk

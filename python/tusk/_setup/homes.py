@@ -17,21 +17,23 @@ def make_shared_folders(cluster: Cluster) -> None:
     staging = cluster.setting(_STAGING)
     new_history = cluster.setting(_NEW_HISTORY)
     parents = [folder.rpartition("/")[0] or "/" for folder in (staging, new_history)]
-    _make(cluster, [cluster.setting(_HOMES), *parents], cluster.user, "755")
-    _make(cluster, ["/tmp", staging, new_history], cluster.user, "1777")
-    _make(cluster, [cluster.setting(_KEPT_HISTORY)], cluster.user, "770")
+    _make(cluster, [cluster.setting(_HOMES), *parents], "755")
+    _make(cluster, ["/tmp", staging, new_history], "1777")
+    _make(cluster, [cluster.setting(_KEPT_HISTORY)], "770")
 
 
 def make_private_folders(cluster: Cluster, users: Sequence[str]) -> None:
-    """Folders that exist keep their files."""
+    """A home that exists keeps its files."""
     homes = _folders(cluster, _HOMES, users)
     stagings = _folders(cluster, _STAGING, users)
     histories = _folders(cluster, _NEW_HISTORY, users)
-    _make(cluster, [*homes, *stagings], "", "700")
-    _make(cluster, histories, "", "770")  # Java's masters insist on this mode.
-    for user, home, staging, history in zip(users, homes, stagings, histories):
-        cluster.run("dfs", "-chown", user, home)
-        cluster.run("dfs", "-chown", "-R", user, staging, history)  # Anybody could have made these earlier.
+    cluster.run("dfs", "-mkdir", "-p", *homes, *stagings, *histories)
+    _replace_foreign(cluster, stagings, users)
+    _replace_foreign(cluster, histories, users)
+    cluster.run("dfs", "-chmod", "700", *homes, *stagings)
+    cluster.run("dfs", "-chmod", "770", *histories)  # Java's masters insist on this mode.
+    for user, *folders in zip(users, homes, stagings, histories):
+        cluster.run("dfs", "-chown", user, *folders)
 
 
 def set_quotas(cluster: Cluster, users: Sequence[str], space: str | None, names: int | None) -> None:
@@ -48,8 +50,17 @@ def _folders(cluster: Cluster, key: str, users: Sequence[str]) -> list[str]:
     return [f"{parent}/{user}" for user in users]
 
 
-def _make(cluster: Cluster, folders: Sequence[str], owner: str, mode: str) -> None:
+def _replace_foreign(cluster: Cluster, folders: Sequence[str], users: Sequence[str]) -> None:
+    """Another user could have made a folder first, with a program in it that would run as the new owner."""
+    owners = cluster.run("dfs", "-stat", "%u", *folders).splitlines()
+    for folder, user, owner in zip(folders, users, owners):
+        if owner not in (user, cluster.user):
+            cluster.run("dfs", "-rm", "-r", "-skipTrash", folder)
+            cluster.run("dfs", "-mkdir", folder)
+            print(f"{folder} belonged to {owner}, and was emptied.")
+
+
+def _make(cluster: Cluster, folders: Sequence[str], mode: str) -> None:
     cluster.run("dfs", "-mkdir", "-p", *folders)
     cluster.run("dfs", "-chmod", mode, *folders)
-    if owner:
-        cluster.run("dfs", "-chown", owner, *folders)
+    cluster.run("dfs", "-chown", cluster.user, *folders)
