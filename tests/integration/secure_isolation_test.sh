@@ -90,20 +90,22 @@ umask 0
 echo mine | tee own \$LOCAL_DIRS/output \$LOG_DIRS/notes >/dev/null
 ln -s $(conf_value tusk.cluster.secret.file) \$LOG_DIRS/linked
 mkdir -p \$LOCAL_DIRS/closed/below && chmod 0 \$LOCAL_DIRS/closed
-echo \$\$ \$PWD \$LOG_DIRS >$board/where
+echo \$\$ \$(cut -d ' ' -f 4 /proc/\$JVM_PID/stat) \$PWD \$LOG_DIRS >$board/where
 while [ -e $board/where ]; do sleep 0.1; done
 echo \$(id -u) \$(id -G) \$(whoami)
 END
 waiting=$!
 eventually 60 test -s "$board/where"
-read -r pid work logs <"$board/where"
+read -r pid supervisor work logs <"$board/where"
+expect_contains "$(cat "/proc/$supervisor/comm")" tusk-container
 of_alice=("$work"/{own,container_tokens,../output} "$logs/notes" "$worker/local/usercache/alice/filecache"
   "$board/waiting" "/proc/$pid/environ")
 of_daemons=("$(conf_value tusk.cluster.secret.file)" "$worker"/{data,local/nmPrivate} "$cluster"/logs/*.log "$home/exam")
 ls -d "${of_daemons[@]}" >/dev/null
+# SIGCONT is the signal with the weakest check, and it harms nobody.
 cat >reach <<END
 for path in ${of_alice[*]} ${of_daemons[*]}; do [ ! -r \$path ] || echo \$path; done
-for pid in $pid $(pid_of nodemanager-1); do ! kill -CONT \$pid 2>/dev/null || echo \$pid; done
+for pid in $pid $supervisor $(pid_of nodemanager-1); do ! kill -CONT \$pid 2>/dev/null || echo \$pid; done
 echo end
 END
 expect_equal "$(job bob other <reach | xargs)" end

@@ -197,6 +197,7 @@ def _try_settings(lines: list[str], daemons: pwd.struct_passwd, job_id: int) -> 
         stderr=subprocess.PIPE,
         text=True,
     ) as helper:
+        assert helper.stderr is not None
         refusal = helper.stderr.read().strip()
         if helper.wait() == 0:
             return ""
