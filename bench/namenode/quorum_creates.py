@@ -23,8 +23,8 @@ def creates(cluster: Cluster) -> dict[str, float]:
     """One round of them at the first NameNode, as bench_rpc_load reports it."""
     pid = cluster.daemons()["namenode-nn1" if cluster.ha else "namenode"]
     folder = f"/bench{next(FOLDERS)}"
-    load(cluster.bench, cluster.port(0), pid, "mkdirs", folder)
-    return load(cluster.bench, cluster.port(0), pid, "create", folder)
+    load(cluster.bench, cluster.env, cluster.port(0), pid, "mkdirs", folder)
+    return load(cluster.bench, cluster.env, cluster.port(0), pid, "create", folder)
 
 
 def measure(bench: Any) -> list[Row]:
