@@ -2,6 +2,7 @@
 
 #include "common/base/hex.h"
 #include "common/base/random.h"
+#include "common/base/text.h"
 #include "common/testing/status_matchers.h"
 #include "common/testing/test_seed.h"
 
@@ -43,6 +44,16 @@ TEST(DigestMd5Test, ServerTakesAJavaClientsResponseAndProvesItself) {
                                     "\",qop=\"auth\",charset=utf-8,algorithm=md5-sess");
   ASSERT_OK_AND_ASSIGN(const std::string proof, server.Verify(JavaResponse(), PasswordOfIdent));
   EXPECT_EQ(proof, "rspauth=079d3595763cf083b1cae80758009a43");
+  EXPECT_EQ(server.identifier(), "ident");
+}
+
+TEST(DigestMd5Test, AnAuthorizationIdIsPartOfTheProof) {
+  DigestMd5Server server(kNonce);
+  const std::string added = JavaResponse() + ",authzid=\"other\"";
+  EXPECT_THAT(server.Verify(added, PasswordOfIdent), HasReason(Reason::kInvalidToken));
+  const std::string proven =
+      ReplaceAll(added, "0cb987c0c2cbd792ad78da6f6987ca0f", "2becb1ec5f2ded06802802a31bba510e");
+  ASSERT_OK(server.Verify(proven, PasswordOfIdent));
   EXPECT_EQ(server.identifier(), "ident");
 }
 
