@@ -62,7 +62,8 @@ def pack_package(folder: str) -> str:
                 for source in (os.path.join(parent, name) for name in names if name.endswith(".py")):
                     name = os.path.relpath(source, os.path.dirname(package))
                     archive.write(source, name)
-                    if os.path.exists(compiled := importlib.util.cache_from_source(source)):
+                    compiled = importlib.util.cache_from_source(source)
+                    if os.access(compiled, os.R_OK):  # Root may have written it under a strict umask.
                         archive.write(compiled, name + "c")
     return path
 
