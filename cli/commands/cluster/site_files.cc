@@ -117,6 +117,9 @@ Keys SecurityKeys(const ClusterOptions& options, const Keys& layout) {
   added.insert(added.end(), {{"tusk.tls.authority.file", AuthorityFile(options)},
                              {"hadoop.rpc.protection", "privacy"},
                              {"dfs.encrypt.data.transfer.cipher.suites", "AES/CTR/NoPadding"},
+                             // Else Java prints a stack trace for the lack of libhadoop.
+                             {"hadoop.security.crypto.codec.classes.aes.ctr.nopadding",
+                              "org.apache.hadoop.crypto.JceAesCtrCryptoCodec"},
                              {"dfs.http.policy", "HTTPS_ONLY"},
                              {"yarn.http.policy", "HTTPS_ONLY"},
                              {"mapreduce.jobhistory.http.policy", "HTTPS_ONLY"}});

@@ -19,6 +19,7 @@ _ENCRYPTION_KEYS = {
     "tusk.security.encryption": "true",
     "hadoop.rpc.protection": "privacy",
     "dfs.encrypt.data.transfer.cipher.suites": "AES/CTR/NoPadding",
+    "hadoop.security.crypto.codec.classes.aes.ctr.nopadding": "org.apache.hadoop.crypto.JceAesCtrCryptoCodec",
     "dfs.http.policy": "HTTPS_ONLY",
     "yarn.http.policy": "HTTPS_ONLY",
     "mapreduce.jobhistory.http.policy": "HTTPS_ONLY",
