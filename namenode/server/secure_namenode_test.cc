@@ -91,6 +91,23 @@ TEST_F(SecureNamenodeTest, TheNameOfALeaseHolderIsOfNoUseToAnotherUser) {
   EXPECT_OK(alice->Complete("/f", "writer", std::nullopt, file.file_id));
 }
 
+TEST_F(SecureNamenodeTest, ErrorsDoNotTellWhichNamesAPrivateFolderHolds) {
+  const auto owner = Files(daemon_);
+  ASSERT_OK(owner->Create({.path = "/home/there", .client_name = "c"}));
+  ASSERT_OK(owner->SetPermission("/home", {0700}));
+  ASSERT_OK(owner->Complete("/home/there", "c", std::nullopt, InodeId(0)));
+  const auto bob = Files(With(Issue("bob")));
+  const auto denied = MessageContains("access=EXECUTE, inode=\"/home\"");
+  for (const char* const path : {"/home/there", "/home/missing"}) {
+    EXPECT_THAT(bob->AddBlock({.path = path, .client_name = "c"}), denied);
+    EXPECT_THAT(bob->Fsync(path, "c", 1, InodeId(0)), denied);
+    EXPECT_THAT(bob->Complete(path, "c", std::nullopt, InodeId(0)), denied);
+    EXPECT_THAT(bob->RecoverLease(path, "c"), denied);
+    EXPECT_THAT(bob->IsFileClosed(path), denied);
+    EXPECT_THAT(bob->GetPreferredBlockSize(path), denied);
+  }
+}
+
 TEST(CallerOfTest, UsersWithTheSameClientIdShareNoRetries) {
   const auto retry_key = [](const std::string& name) {
     const RpcCall call({.user = {.name = name, .method = AuthMethod::kToken}},

@@ -60,6 +60,7 @@ StatusOr<std::optional<LocatedBlock>> AllocateBlock(OpContext& ns, const Caller&
                                                     const WaitForFile* wait) REQUIRES(ns.mu) {
   RETURN_IF_ERROR(ns.CheckNotInSafeMode("Cannot add block to " + args.path));
   if (args.previous.has_value()) RETURN_IF_ERROR(CheckBlockPool(ns, *args.previous));
+  RETURN_IF_ERROR(CheckMayReach(ns, caller, args.path, args.file_id));
   ASSIGN_OR_RETURN(Inode* const file, FileOpenFor(ns, args.path, args.file_id, args.client_name));
   ASSIGN_OR_RETURN(const PreviousIs previous,
                    ComparePrevious(ns.state.directory, args.path, *file, args.previous));
@@ -165,12 +166,13 @@ void AddBlock(OpContext& ns, const Caller& caller, const AddBlockArgs& args,
       std::move(held));
 }
 
-Status AbandonBlock(OpContext& ns, const Caller& /*caller*/, const ExtendedBlock& block,
+Status AbandonBlock(OpContext& ns, const Caller& caller, const ExtendedBlock& block,
                     const std::string& path, const std::string& client_name, InodeId file_id) {
   WriterLock lock(ns.mu);
   RETURN_IF_ERROR(
       ns.CheckNotInSafeMode("Cannot abandon block " + BlockName(block) + " for file" + path));
   RETURN_IF_ERROR(CheckBlockPool(ns, block));
+  RETURN_IF_ERROR(CheckMayReach(ns, caller, path, file_id));
   ASSIGN_OR_RETURN(Inode* const file, FileOpenFor(ns, path, file_id, client_name));
   if (file->blocks.empty() || file->blocks.back().id != block.block.id) return Status::Ok();
   if (file->blocks.back().complete()) {
@@ -199,6 +201,7 @@ StatusOr<LocatedBlock> GetAdditionalDatanode(OpContext& ns, const Caller& caller
     RETURN_IF_ERROR(ns.CheckNotInSafeMode("Cannot add datanode; src=" + args.path +
                                           ", blk=" + BlockName(args.block)));
     RETURN_IF_ERROR(CheckBlockPool(ns, args.block));
+    RETURN_IF_ERROR(CheckMayReach(ns, caller, args.path, args.file_id));
     ASSIGN_OR_RETURN(const Inode* const file,
                      FileOpenFor(ns, args.path, args.file_id, args.client_name));
     if (file->blocks.empty() || file->blocks.back().id != args.block.block.id) {

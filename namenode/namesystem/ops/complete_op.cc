@@ -15,13 +15,14 @@ bool WasClosedWith(const Inode& file, const std::optional<ExtendedBlock>& last) 
          file.blocks.back().generation_stamp == last->block.generation_stamp;
 }
 
-std::optional<StatusOr<bool>> TryComplete(OpContext& ns, const std::string& path,
-                                          const std::string& client_name,
+std::optional<StatusOr<bool>> TryComplete(OpContext& ns, const Caller& caller,
+                                          const std::string& path, const std::string& client_name,
                                           const std::optional<ExtendedBlock>& last, InodeId file_id,
                                           const WaitForFile* wait) {
   WriterLock lock(ns.mu);
   Status status = ns.CheckNotInSafeMode("Cannot complete file " + path);
   if (status.ok() && last.has_value()) status = CheckBlockPool(ns, *last);
+  if (status.ok()) status = CheckMayReach(ns, caller, path, file_id);
   if (!status.ok()) return status;
   auto found = FileOpenFor(ns, path, file_id, client_name);
   if (!found.ok()) {
@@ -94,10 +95,11 @@ void CommitLastBlock(OpContext& ns, const std::string& path, const std::string& 
 
 }  // namespace
 
-void Complete(OpContext& ns, const Caller& /*caller*/, const std::string& path,
+void Complete(OpContext& ns, const Caller& caller, const std::string& path,
               const std::string& client_name, const std::optional<ExtendedBlock>& last,
               InodeId file_id, HeldCall<bool> held) {
-  std::optional<StatusOr<bool>> answer = TryComplete(ns, path, client_name, last, file_id, nullptr);
+  std::optional<StatusOr<bool>> answer =
+      TryComplete(ns, caller, path, client_name, last, file_id, nullptr);
   if (answer.has_value()) return held.done(std::move(*answer));
   std::function<void()> late;
   if (last.has_value()) {
@@ -106,15 +108,16 @@ void Complete(OpContext& ns, const Caller& /*caller*/, const std::string& path,
   Hold<bool>(
       ns,
       [=, &ns](const WaitForFile& wait) {
-        return TryComplete(ns, path, client_name, last, file_id, &wait);
+        return TryComplete(ns, caller, path, client_name, last, file_id, &wait);
       },
       false, std::move(held), std::move(late));
 }
 
-Status Fsync(OpContext& ns, const Caller& /*caller*/, const std::string& path,
+Status Fsync(OpContext& ns, const Caller& caller, const std::string& path,
              const std::string& client_name, int64_t last_block_length, InodeId file_id) {
   WriterLock lock(ns.mu);
   RETURN_IF_ERROR(ns.CheckNotInSafeMode("Cannot fsync file " + path));
+  RETURN_IF_ERROR(CheckMayReach(ns, caller, path, file_id));
   ASSIGN_OR_RETURN(Inode* const file, FileOpenFor(ns, path, file_id, client_name));
   // The block list itself is logged as it grows; only a new visible length is news.
   if (last_block_length <= 0 || file->blocks.empty()) return Status::Ok();

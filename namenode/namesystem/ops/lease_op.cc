@@ -32,6 +32,7 @@ StatusOr<bool> RecoverLease(OpContext& ns, const Caller& caller, const std::stri
   RETURN_IF_ERROR(CheckClientName(client_name));
   WriterLock lock(ns.mu);
   RETURN_IF_ERROR(ns.CheckNotInSafeMode("Cannot recover the lease of " + path));
+  RETURN_IF_ERROR(CheckMayReach(ns, caller, path));
   ASSIGN_OR_RETURN(const ResolvedPath resolved, ns.ResolveFile(path));
   RETURN_IF_ERROR(ns.Checker(caller).CheckPath(resolved, FsAction::kWrite));
   if (!resolved.last()->open) return true;

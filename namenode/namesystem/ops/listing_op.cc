@@ -180,6 +180,7 @@ Status CheckAccess(OpContext& ns, const Caller& caller, const std::string& path,
 StatusOr<int64_t> GetPreferredBlockSize(OpContext& ns, const Caller& caller,
                                         const std::string& path) {
   ReaderLock lock(ns.mu);
+  RETURN_IF_ERROR(CheckMayReach(ns, caller, path));
   ASSIGN_OR_RETURN(const ResolvedPath resolved, ns.ResolveFile(path, /*to_read=*/true));
   RETURN_IF_ERROR(ns.Checker(caller).CheckTraverse(resolved));
   return resolved.last()->block_size;
@@ -187,6 +188,7 @@ StatusOr<int64_t> GetPreferredBlockSize(OpContext& ns, const Caller& caller,
 
 StatusOr<bool> IsFileClosed(OpContext& ns, const Caller& caller, const std::string& path) {
   ReaderLock lock(ns.mu);
+  RETURN_IF_ERROR(CheckMayReach(ns, caller, path));
   ASSIGN_OR_RETURN(const ResolvedPath resolved, ns.ResolveFile(path, /*to_read=*/true));
   RETURN_IF_ERROR(ns.Checker(caller).CheckTraverse(resolved));
   return resolved.in_snapshots || !resolved.last()->open;

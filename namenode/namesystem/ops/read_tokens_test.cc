@@ -11,6 +11,7 @@ TEST_F(ReadTokensTest, AListingHasTokensOnlyForFilesThatTheCallerMayRead) {
   const Duration hour = std::chrono::hours(1);
   options_.block_tokens = std::make_shared<BlockTokens>(secret, hour, hour, &clock_);
   Start();
+  ns_->log().RaiseFeatureLevel(kFeatureLevel);
   AddDatanode("a");
   const ExtendedBlock block = WriteFile("/f", "a");
   const auto listed_token = [&](const Caller& caller, const std::string& path) {

@@ -13,6 +13,13 @@ constexpr Duration kPatience = std::chrono::milliseconds(250);
 
 }  // namespace
 
+Status CheckMayReach(const OpContext& ns, const Caller& caller, const std::string& path,
+                     InodeId file_id) {
+  if (caller.user.method == AuthMethod::kSimple || file_id.value() > 0) return Status::Ok();
+  ASSIGN_OR_RETURN(const ResolvedPath resolved, ns.ResolveToRead(path));
+  return ns.Checker(caller).CheckTraverse(resolved);
+}
+
 StatusOr<Inode*> FileOpenFor(const OpContext& ns, const std::string& path, InodeId file_id,
                              const std::string& holder) {
   RETURN_IF_ERROR(CheckClientName(holder));

@@ -26,6 +26,10 @@ LocatedBlocks Locate(const OpContext& ns, const Caller& caller, const FileBlocks
 // The newest recovery of the last block of an open file.
 RecoveryBegun RecoveryOf(const Directory& directory, const Inode& file);
 
+// For operations whose errors tell whether a file exists. In secure mode, the caller must be allowed to
+// traverse the path, unless the file is named by its id.
+Status CheckMayReach(const OpContext& ns, const Caller& caller, const std::string& path,
+                     InodeId file_id = InodeId(0)) REQUIRES_SHARED(ns.mu);
 // The file `holder` has open, by id or path; Hadoop's LeaseExpired texts.
 StatusOr<Inode*> FileOpenFor(const OpContext& ns, const std::string& path, InodeId file_id,
                              const std::string& holder) REQUIRES_SHARED(ns.mu);
