@@ -116,6 +116,7 @@ void CheckIdentifier(const std::string& bytes) {
   secrets.Add({.id = 1, .bytes = "key"});
   IgnoreError(yarnlite::VerifyAmRmIdentifier(secrets, bytes).status(), "or not");
   IgnoreError(yarnlite::VerifyNmIdentifier(secrets, {"host", 1}, bytes).status(), "or not");
+  IgnoreError(yarnlite::VerifyClientIdentifier("key", bytes).status(), "or not");
   const Token token{.identifier = bytes,
                     .password = secrets.Password(1, bytes).value(),
                     .kind = std::string(yarnlite::kContainerTokenKind),
