@@ -9,7 +9,7 @@ start_cluster --ha --workers 1 --encrypt -D dfs.replication=1 -D tusk.security.t
   -D tusk.resourcemanager.audit.log.file="$scratch/rm.audit" -D tusk.nodemanager.audit.log.file="$scratch/nm.audit" \
   -D hadoop.security.authorization=true -D security.applicationclient.protocol.acl.blocked=carol \
   -D yarn.app.mapreduce.am.staging-dir=/staging -D yarn.webapp.enable-rest-app-submissions=true
-cd "$scratch"
+cd "$scratch" || exit
 for user in alice bob carol; do tusk token issue $user $user.token >/dev/null; done
 tusk dfs -mkdir -p /user/alice /staging
 tusk dfs -chmod 1777 /staging
