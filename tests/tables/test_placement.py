@@ -172,7 +172,7 @@ class Caches(unittest.TestCase):
         with mock.patch.object(caches.CachedRows, "__init__", lambda *given: make(*given[:-1], 2_000_000)):
             entry = self.filled(self.table)
         files = {file.name for file in fs.children(entry.folder)}
-        self.assertTrue(files and entry.holders and files.isdisjoint(entry.holders))
+        self.assertTrue(files and entry.holders and files.isdisjoint(entry.holders), (files, entry.holders))
 
     def test_rows_outlast_holders_that_are_ended_and_return_to_memory(self):
         entry = self.filled(self.table)
