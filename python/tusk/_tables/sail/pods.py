@@ -14,7 +14,7 @@ class PodApi(ports.Listener):
 
     def __init__(self, launch: Callable[[dict[str, str]], None]) -> None:
         self.launch = launch
-        super().__init__("127.0.0.1", lambda connection: _Request(connection, self.address, self))
+        super().__init__("127.0.0.1", lambda connection: _Request(connection, self.address, self))  # type: ignore[arg-type]
 
     def write_kubeconfig(self, path: str) -> None:
         parts = {
@@ -28,7 +28,7 @@ class PodApi(ports.Listener):
 
 
 class _Request(http.server.BaseHTTPRequestHandler):
-    server: PodApi
+    server: PodApi  # type: ignore[assignment]
     timeout = 30
 
     def do_POST(self) -> None:

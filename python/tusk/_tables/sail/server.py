@@ -19,7 +19,7 @@ import time
 import uuid
 import weakref
 from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, BinaryIO
 
 from tusk._driver.settings import size
 from tusk._tables import requirements
@@ -286,7 +286,7 @@ class Server:
             answer_here, answer = os.pipe()
             for descriptor in (hooks, listener, orders, answer):
                 childs_ends.callback(os.close, descriptor)
-            self._answer = open(answer_here, "rb")
+            self._answer: BinaryIO = open(answer_here, "rb")
             self._process: subprocess.Popen = subprocess.Popen(
                 main.command("server", [answer, listener], sys.path),
                 stdin=orders,
