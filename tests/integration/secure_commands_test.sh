@@ -5,7 +5,7 @@
 . "$(dirname "$0")/../lib/cluster.sh"
 . "$(dirname "$0")/../lib/python.sh"
 unset TUSK_TEST_SECURITY
-cd "$scratch"
+cd "$scratch" || exit
 run_python_tests test_roster
 
 refused() {  # WORDS COMMAND...

@@ -6,7 +6,7 @@ lifetime=$((3 * slowdown))
 start_cluster --workers 3 --encrypt -D dfs.block.access.token.lifetime=${lifetime}s -D dfs.blocksize=4m \
   -D dfs.replication=2 -D hadoop.security.authorization=true -D "security.client.datanode.protocol.acl=$(id -un) staff" \
   -D hadoop.user.group.static.mapping.overrides=alice=staff
-cd "$scratch"
+cd "$scratch" || exit
 for user in alice bob; do tusk token issue $user $user.token >/dev/null; done
 as() { HADOOP_TOKEN_FILE_LOCATION=$scratch/$1.token "${@:2}"; }
 over_tcp=(-D dfs.client.read.shortcircuit=false)

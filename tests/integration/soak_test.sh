@@ -16,7 +16,8 @@ settings=(dfs.replication=2 dfs.blocksize=1m dfs.client.block.write.replace-data
   yarn.nodemanager.resource.cpu-vcores=1 yarn.nodemanager.resource.memory-mb=1536)
 
 if [ -n "${TUSK_TEST_SECURITY:-}" ]; then
-  settings+=(tusk.security.{enabled,trust-all-users}=true tusk.security.key.roll-interval=1m tusk.security.job-token.renew-interval=2s)
+  settings+=(tusk.security.enabled=true tusk.security.trust-all-users=true
+    tusk.security.key.roll-interval=1m tusk.security.job-token.renew-interval=2s)
 fi
 
 format_pair() {

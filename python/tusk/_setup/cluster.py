@@ -46,7 +46,7 @@ class Cluster:
         variables = {name: value for name, value in os.environ.items() if name not in _IDENTITY_VARIABLES}
         if self.user:
             variables["HADOOP_USER_NAME"] = self.user
-        command = [program(), "--config", self.folder, *words]
+        command: list[str | Path] = [program(), "--config", self.folder, *words]
         done = subprocess.run(command, env=variables, input=input_text, capture_output=True, errors="replace")
         if done.returncode == 0:
             return done.stdout

@@ -113,7 +113,7 @@ def write_security_keys(cluster: Cluster, encrypt: bool) -> None:
 
 
 def _master_host(cluster: Cluster) -> str:
-    return urlsplit(cluster.setting("fs.defaultFS")).hostname
+    return urlsplit(cluster.setting("fs.defaultFS")).hostname or "localhost"
 
 
 def _join_address(cluster: Cluster) -> str:
@@ -126,8 +126,8 @@ def _join_address(cluster: Cluster) -> str:
 def _address_keys(address: str | None) -> dict[str, str]:
     configured = urlsplit(_HERE.setting("fs.defaultFS"))
     if address is None:
-        is_unset = configured.hostname in (None, "localhost")
-        address = addresses.own_address() if is_unset else configured.hostname
+        host = _master_host(_HERE)
+        address = addresses.own_address() if host == "localhost" else host
     if not addresses.is_own(address):
         raise ValueError(f"{address} is not this machine: run this on the master, or give its --address")
     if address == configured.hostname:

@@ -116,5 +116,6 @@ def _add_account() -> None:
     try:
         pwd.getpwnam(ACCOUNT)
     except KeyError:
-        options = ["--system", "--user-group", "--home-dir", STATE, "--no-create-home", "--shell", "/usr/sbin/nologin"]
+        home = ["--home-dir", str(STATE), "--no-create-home"]
+        options = ["--system", "--user-group", *home, "--shell", "/usr/sbin/nologin"]
         subprocess.run(["/usr/sbin/useradd", *options, "--comment", "Tusk daemons", ACCOUNT], check=True)

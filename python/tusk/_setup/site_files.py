@@ -60,7 +60,7 @@ def update(folder: Path, keys: Mapping[str, str]) -> None:
         entries = [entry for entry in properties if _name(entry) == key]
         usual_file = _FILE_OF_PREFIX.get(key.partition(".")[0], "core-site.xml")
         for entry in entries or [_add_property(roots[usual_file], key)]:
-            entry.find("value").text = value
+            entry.findall("value")[0].text = value
     for name, root in roots.items():
         _store(folder / name, root)
 
@@ -70,11 +70,11 @@ def _properties(root: ElementTree.Element) -> list[ElementTree.Element]:
 
 
 def _name(entry: ElementTree.Element) -> str:
-    return entry.findtext("name").strip()
+    return entry.findtext("name", "").strip()
 
 
 def _keys_of(root: ElementTree.Element) -> dict[str, str]:
-    return {_name(entry): entry.findtext("value") for entry in _properties(root)}
+    return {_name(entry): entry.findtext("value", "") for entry in _properties(root)}
 
 
 def _add_property(root: ElementTree.Element, key: str) -> ElementTree.Element:
