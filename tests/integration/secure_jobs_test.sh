@@ -117,6 +117,8 @@ expect_contains "$(post carol /new-application)" "is not authorized for protocol
 application=$(new_id bob)
 submit_by_rest bob
 eventually 60 status_says "Permission denied: user=bob"
+resubmits_without_token() { submit_by_rest bob && has_no_token; }
+eventually 60 resubmits_without_token
 expect_equal "$(as alice yarn application -status "$application" | grep -c "Permission denied" || true)" 0
 application=$(new_id alice)
 expect_contains "$(submit_by_rest bob)" "is not reserved for bob"
@@ -125,6 +127,13 @@ submit_by_rest alice
 eventually 60 test -s rest.token
 holds_alices_password alice.token
 expect_failure holds_alices_password rest.token
+
+echo "== a token that was just cancelled gets no job"
+(
+  application=$(new_id bob)
+  tusk token cancel "$(tusk token list bob | awk '$3 == "user" { print $1 }')"
+  expect_contains "$(submit_by_rest bob)" "was revoked"
+)
 
 echo "== revoking a user ends their applications"
 tusk token revoke alice

@@ -57,12 +57,12 @@ StatusOr<HttpResponse> NewApplicationByRest(const RestBackend& backend, RestCall
           .Text());
 }
 
-Status SubmitAndWait(const RestBackend& backend, const User& user,
+Status SubmitAndWait(const RestBackend& backend, const RestCall& call,
                      ApplicationSubmission submission) {
-  if (backend.job_tokens == nullptr) return backend.core->Submit(user, std::move(submission));
+  if (backend.job_tokens == nullptr) return backend.core->Submit(call.user, std::move(submission));
   const auto submitted = std::make_shared<std::promise<Status>>();
   std::future<Status> answer = submitted->get_future();
-  backend.job_tokens->Submit(user, std::move(submission),
+  backend.job_tokens->Submit({call.user, call.request.token.identifier}, std::move(submission),
                              [submitted](const Status& result) { submitted->set_value(result); });
   return answer.get();
 }
@@ -74,7 +74,7 @@ StatusOr<HttpResponse> SubmitByRest(const RestBackend& backend, RestCall& call) 
   HttpResponse accepted = HttpResponse::Empty(202);
   accepted.headers.Add("Location", WebUrl(request.headers.Get("Host")) + "/ws/v1/cluster/apps/" +
                                        submission.id.ToString());
-  RETURN_IF_ERROR(SubmitAndWait(backend, call.user, std::move(submission)));
+  RETURN_IF_ERROR(SubmitAndWait(backend, call, std::move(submission)));
   return accepted;
 }
 

@@ -52,7 +52,8 @@ class ApplicationClientService {
     if (!submission.ok()) return finish(submission.status());
     const User& user = call.call().user();
     if (job_tokens_ == nullptr) return finish(core_->Submit(user, *std::move(submission)));
-    job_tokens_->Submit(user, *std::move(submission), finish);
+    job_tokens_->Submit({user, call.call().peer().token_identifier}, *std::move(submission),
+                        finish);
   }
 
   void GetApplicationReport(

@@ -89,18 +89,21 @@ void JobTokens::Post(std::function<Status()> work, Done done) {
   });
 }
 
-void JobTokens::Submit(const User& user, ApplicationSubmission submission, Done done) {
+void JobTokens::Submit(const Caller& caller, ApplicationSubmission submission, Done done) {
   if (const Status valid = CheckSubmission(submission); !valid.ok()) return done(valid);
-  auto work = [this, user, submission = std::move(submission)] {
-    return SubmitNow(user, submission);
+  auto work = [this, caller, submission = std::move(submission)] {
+    return SubmitNow(caller, submission);
   };
   Post(std::move(work), std::move(done));
 }
 
-Status JobTokens::SubmitNow(const User& user, ApplicationSubmission submission) {
+Status JobTokens::SubmitNow(const Caller& caller, ApplicationSubmission submission) {
+  const User& user = caller.user;
   RETURN_IF_ERROR(core_->CheckMaySubmit(user, submission.id));
+  // A repeated submission must not prolong the token of an application that has ended.
+  if (core_->Report(user, submission.id).ok()) return Status::Ok();
   ASSIGN_OR_RETURN(Credentials credentials, ParseCredentials(submission.master.tokens));
-  ASSIGN_OR_RETURN(const Credentials token, Issue(submission.id, user.name));
+  ASSIGN_OR_RETURN(const Credentials token, IssueFor(caller, submission.id));
   ReplaceClusterTokens(*security_, token, &credentials);
   ASSIGN_OR_RETURN(const Credentials entries, TokenFileEntries(options_.conf, token));
   for (const auto& [alias, entry] : entries.tokens) credentials.tokens[alias] = entry;
@@ -108,16 +111,17 @@ Status JobTokens::SubmitNow(const User& user, ApplicationSubmission submission) 
   return core_->Submit(user, std::move(submission));
 }
 
-void JobTokens::GetMasterCredentials(const User& user, const ApplicationId& id, std::string* image,
-                                     Done done) {
-  const auto work = [this, user, id, image]() -> Status {
+void JobTokens::GetMasterCredentials(const Caller& caller, const ApplicationId& id,
+                                     std::string* image, Done done) {
+  const auto work = [this, caller, id, image]() -> Status {
+    const User& user = caller.user;
     ASSIGN_OR_RETURN(const VersionedReport answer, core_->Report(user, id));
     if (answer.report.amrm_token.kind.empty()) {
       return PermissionDeniedError(
           id.ToString() + " is not a running, unmanaged application of " + user.name,
           Reason::kAccessControl);
     }
-    ASSIGN_OR_RETURN(const Credentials token, Issue(id, user.name));
+    ASSIGN_OR_RETURN(const Credentials token, IssueFor(caller, id));
     ASSIGN_OR_RETURN(Credentials credentials, TokenFileEntries(options_.conf, token));
     credentials.secrets[kAttemptKeySecret] =
         core_->tokens().AttemptKey(answer.report.current_attempt);
@@ -125,6 +129,19 @@ void JobTokens::GetMasterCredentials(const User& user, const ApplicationId& id, 
     return Status::Ok();
   };
   Post(work, std::move(done));
+}
+
+// Our copy of the registry may still list a login that was just revoked, so the NameNode is asked. That
+// comes last: a later revocation of the user then removes the new token too.
+StatusOr<Credentials> JobTokens::IssueFor(const Caller& caller, const ApplicationId& id) {
+  ASSIGN_OR_RETURN(const TokenClaims login, ParseTokenClaims(caller.token_identifier));
+  ASSIGN_OR_RETURN(Credentials token, Issue(id, caller.user.name));
+  if (login.is_self_signed()) return token;
+  const auto live =
+      revocations_->registry().List({.owner = login.owner, .sequence = login.sequence});
+  if (!live.ok()) return NoJobTokenError(live.status());
+  if (live->empty()) return InvalidTokenError(login, "was revoked");
+  return token;
 }
 
 StatusOr<Credentials> JobTokens::Issue(const ApplicationId& id, const std::string& owner) {

@@ -36,15 +36,19 @@ struct JobTokenOptions {
 class JobTokens {
  public:
   using Done = std::function<void(const Status&)>;
+  struct Caller {
+    User user;
+    std::string token_identifier;  // of the login
+  };
 
   JobTokens(JobTokenOptions options, ResourceManager* core, const ServerSecurity* security,
             const CallGuard* guard, const Clock* clock, Timer* timer);
   ~JobTokens() { Stop(); }
 
   // Submits the application with its own token in the place of all tokens of this cluster.
-  void Submit(const User& user, ApplicationSubmission submission, Done done);
+  void Submit(const Caller& caller, ApplicationSubmission submission, Done done);
   // For the owner of an unmanaged application: the credentials image with its token and attempt key.
-  void GetMasterCredentials(const User& user, const ApplicationId& id, std::string* image,
+  void GetMasterCredentials(const Caller& caller, const ApplicationId& id, std::string* image,
                             Done done);
   // Later calls fail.
   void Stop() EXCLUDES(mu_);
@@ -61,7 +65,8 @@ class JobTokens {
   bool IsStopped() const EXCLUDES(mu_);
 
   // The rest runs on the thread.
-  Status SubmitNow(const User& user, ApplicationSubmission submission);
+  Status SubmitNow(const Caller& caller, ApplicationSubmission submission);
+  StatusOr<Credentials> IssueFor(const Caller& caller, const ApplicationId& id);
   // Renews the application's token if it has one.
   StatusOr<Credentials> Issue(const ApplicationId& id, const std::string& owner);
   void Tick();

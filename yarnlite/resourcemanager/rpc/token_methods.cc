@@ -34,8 +34,9 @@ void GetMasterCredentials(JobTokens* job_tokens,
   const auto finish = [call](const Status& result) { call.Finish(result); };
   const StatusOr<ApplicationId> id = FromProto(call.request().application_id());
   if (!id.ok()) return finish(id.status());
-  job_tokens->GetMasterCredentials(call.call().user(), *id, call.response()->mutable_credentials(),
-                                   finish);
+  const RpcPeer& peer = call.call().peer();
+  job_tokens->GetMasterCredentials({peer.user, peer.token_identifier}, *id,
+                                   call.response()->mutable_credentials(), finish);
 }
 
 }  // namespace
