@@ -28,6 +28,41 @@ namespace {
 
 constexpr Duration kMaxBetweenSweeps = std::chrono::seconds(1);
 
+HttpResponse BadBodyAnswer(const Status& error) {
+  return HttpResponse::Text(error.code() == Code::kResourceExhausted ? 413 : 400,
+                            error.message() + "\n");
+}
+
+// Collects a body without holding a thread, and then runs the handler. It is for routes whose
+// signature covers the body, where a stranger could otherwise stall all threads.
+class SignedBodyReceiver final : public HttpBodyReceiver {
+ public:
+  SignedBodyReceiver(HttpRequest request, const HttpHandler* handler,
+                     const HttpServerOptions& options)
+      : request_(std::move(request)),
+        handler_(handler),
+        max_bytes_(options.max_body_bytes),
+        deadline_(Deadline::After(options.idle_timeout)) {}
+
+  Status Take(std::string_view piece) override {
+    if (deadline_.passed()) return DeadlineExceededError("the request's body comes too slowly");
+    request_.body += piece;
+    if (request_.body.size() <= max_bytes_) return Status::Ok();
+    return ResourceExhaustedError("the request's body is larger than " +
+                                  std::to_string(max_bytes_) + " bytes");
+  }
+
+  HttpResponse Finish(const Status& outcome) override {
+    return outcome.ok() ? (*handler_)(request_) : BadBodyAnswer(outcome);
+  }
+
+ private:
+  HttpRequest request_;
+  const HttpHandler* const handler_;
+  const size_t max_bytes_;
+  const Deadline deadline_;
+};
+
 }  // namespace
 
 class HttpServer::Impl {
@@ -358,11 +393,14 @@ HttpResponse HttpServer::Impl::Handle(HttpConnection& connection, HttpRequest& r
     std::optional<HttpResponse> refusal = authenticator_(handler.access, request);
     if (refusal.has_value()) return *std::move(refusal);
   }
+  const bool has_body =
+      request.headers.Has("Content-Length") || request.headers.Has("Transfer-Encoding");
   if (handler.body == HttpBody::kStream) {
     request.body_reader = &connection;
+  } else if (handler.access == Access::kSigned && has_body) {
+    return {.receiver = std::make_shared<SignedBodyReceiver>(request, &handler.handle, options_)};
   } else if (const Status read = connection.ReadWholeBody(&request.body); !read.ok()) {
-    return HttpResponse::Text(read.code() == Code::kResourceExhausted ? 413 : 400,
-                              read.message() + "\n");
+    return BadBodyAnswer(read);
   }
   return handler.handle(request);
 }

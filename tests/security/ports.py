@@ -157,6 +157,16 @@ class PortsTest(unittest.TestCase):
             return 403
         return "standby" if answer.status >= 300 and b"standby" in body.lower() else answer.status
 
+    def test_bodies_that_stall_hold_up_nobody(self):
+        for rule in self.rules["http"]:
+            if rule.access != "signed" or rule.names[0] != "POST":
+                continue
+            header = f"POST {self.targets.url_path(rule.names[1])} HTTP/1.1\r\nContent-Length: 9\r\n\r\n"
+            with self.subTest(rule), contextlib.ExitStack() as stalled:
+                for _ in range(40):  # With a thread each, they would outlast our time-out.
+                    stalled.enter_context(socket.create_connection(rule.address)).sendall(header.encode())
+                self.assertIn(self.http(rule, None), range(400, 500))
+
     def test_grpc_methods(self):
         self.check_each("grpc", 8, lambda rule: self.check_grpc_method(rule.address, rule.names[0]))
 
