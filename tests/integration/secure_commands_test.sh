@@ -80,3 +80,13 @@ refused revoked as_student tusk login logins/ann.tusk
 as_student tusk login renewed/ann.tusk
 as_student tusk logout
 expect_equal "$(find student -type f)" ""
+
+echo "enrolling again, where jobs are staged in the homes"
+tusk token cancel "$(tusk token list ann | awk 'NR == 2 { print $1 }')"
+hdfs dfs -chown cy /user/ann
+sed -i 's|</configuration>|<property><name>yarn.app.mapreduce.am.staging-dir</name><value>/user</value></property>&|' \
+  "$cluster/conf/mapred-site.xml"
+tusk users add roster.csv
+expect_equal "$(hdfs dfs -cat /user/ann/old)" kept
+expect_contains "$(hdfs dfs -count -q /user/ann)" 1073741824
+expect_equal "$(hdfs dfs -stat %a /user)" 755

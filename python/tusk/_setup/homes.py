@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Sequence
 
 from tusk._setup.cluster import Cluster
@@ -16,9 +17,13 @@ def make_shared_folders(cluster: Cluster) -> None:
     """They belong to the superuser, because a folder's owner could replace what others have in it."""
     staging = cluster.setting(_STAGING)
     new_history = cluster.setting(_NEW_HISTORY)
-    parents = [folder.rpartition("/")[0] or "/" for folder in (staging, new_history)]
-    _make(cluster, [cluster.setting(_HOMES), *parents], "755")
-    _make(cluster, ["/tmp", staging, new_history], "1777")
+    homes = cluster.setting(_HOMES)
+    parents = [folder.rpartition("/")[0] for folder in (staging, new_history)]
+    # Anybody could have made a parent in /tmp. The others are the operator's, and stay as they are.
+    _make(cluster, [homes, *(parent for parent in parents if parent.startswith("/tmp/"))], "go-w,go+x")
+    _make(cluster, ["/tmp", new_history], "1777")
+    if not _stages_in_homes(cluster):
+        _make(cluster, [staging], "1777")
     _make(cluster, [cluster.setting(_KEPT_HISTORY)], "770")
 
 
@@ -28,7 +33,8 @@ def make_private_folders(cluster: Cluster, users: Sequence[str]) -> None:
     stagings = _folders(cluster, _STAGING, users)
     histories = _folders(cluster, _NEW_HISTORY, users)
     cluster.run("dfs", "-mkdir", "-p", *homes, *stagings, *histories)
-    _replace_foreign(cluster, stagings, users)
+    if not _stages_in_homes(cluster):
+        _replace_foreign(cluster, stagings, users)
     _replace_foreign(cluster, histories, users)
     cluster.run("dfs", "-chmod", "700", *homes, *stagings)
     cluster.run("dfs", "-chmod", "770", *histories)  # Java's masters insist on this mode.
@@ -45,6 +51,17 @@ def set_quotas(cluster: Cluster, users: Sequence[str], space: str | None, names:
         cluster.run("dfsadmin", "-setQuota", str(names), *folders)
 
 
+def without_quota(cluster: Cluster, users: Sequence[str]) -> list[str]:
+    """Returns those whose home has no quota yet."""
+    homes = _folders(cluster, _HOMES, users)
+    counts = [line.split() for line in cluster.run("dfs", "-count", "-u", *homes).splitlines()]
+    return [user for user, (names, _, space, *_) in zip(users, counts) if names == space == "none"]
+
+
+def _stages_in_homes(cluster: Cluster) -> bool:
+    return cluster.setting(_STAGING).rstrip("/") == cluster.setting(_HOMES).rstrip("/")
+
+
 def _folders(cluster: Cluster, key: str, users: Sequence[str]) -> list[str]:
     parent = cluster.setting(key)
     return [f"{parent}/{user}" for user in users]
@@ -55,12 +72,13 @@ def _replace_foreign(cluster: Cluster, folders: Sequence[str], users: Sequence[s
     owners = cluster.run("dfs", "-stat", "%u", *folders).splitlines()
     for folder, user, owner in zip(folders, users, owners):
         if owner not in (user, cluster.user):
-            cluster.run("dfs", "-rm", "-r", "-skipTrash", folder)
+            aside = f"{folder}@{int(time.time())}"
+            cluster.run("dfs", "-mv", folder, aside)
             cluster.run("dfs", "-mkdir", folder)
-            print(f"{folder} belonged to {owner}, and was emptied.")
+            print(f"{folder} belonged to {owner}, and was moved to {aside}.")
 
 
 def _make(cluster: Cluster, folders: Sequence[str], mode: str) -> None:
-    cluster.run("dfs", "-mkdir", "-p", *folders)
+    cluster.run("dfs", "-D", "fs.permissions.umask-mode=022", "-mkdir", "-p", *folders)
     cluster.run("dfs", "-chmod", mode, *folders)
     cluster.run("dfs", "-chown", cluster.user, *folders)

@@ -52,7 +52,9 @@ def add(cluster: Cluster, names: Sequence[str], terms: Terms) -> None:
         _make_output_folder(terms.folder)
         homes.make_shared_folders(cluster)
         homes.make_private_folders(cluster, new)
-        homes.set_quotas(cluster, new, terms.space_quota or DEFAULT_SPACE_QUOTA, terms.name_quota or DEFAULT_NAME_QUOTA)
+        if unlimited := homes.without_quota(cluster, new):
+            homes.set_quotas(cluster, unlimited, DEFAULT_SPACE_QUOTA, DEFAULT_NAME_QUOTA)
+        homes.set_quotas(cluster, new, terms.space_quota, terms.name_quota)
         _write_login_files(cluster, new, terms)
         print(f"Enrolled: {', '.join(new)}")
         print(f"Give each of them their own file from {terms.folder}, for `tusk login FILE`. It is their password.")
