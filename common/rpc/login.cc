@@ -1,5 +1,6 @@
 #include "common/rpc/login.h"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cstdlib>
@@ -7,6 +8,7 @@
 #include "common/concurrent/mutex.h"
 #include "common/config/core_keys.h"
 #include "common/config/security_keys.h"
+#include "common/net/fd_passing.h"
 #include "common/net/socket.h"
 #include "common/rpc/encryption.h"
 #include "common/rpc/namenode_addresses.h"
@@ -53,11 +55,25 @@ Status LoginError(std::string message) {
   return UnauthenticatedError(std::move(message), Reason::kAccessControl);
 }
 
-StatusOr<Credentials> AskForUnixLogin(const HostPort& namenode) {
+// Any account can take the socket's name while its NameNode is down.
+bool BelongsToDaemons(const Socket& socket, const std::string& secret_file) {
+  const StatusOr<UnixPeer> server = UnixPeerOf(socket);
+  if (!server.ok()) return false;
+  struct stat secret{};
+  return server->uid == 0 ||
+         (::stat(secret_file.c_str(), &secret) == 0 && secret.st_uid == server->uid);
+}
+
+StatusOr<Credentials> AskForUnixLogin(const HostPort& namenode, const std::string& secret_file) {
   auto socket = Socket::ConnectUnix(UnixLoginSocket(namenode.port), kUnixLoginTimeout);
   if (!socket.ok()) {
     return UnavailableError("the NameNode " + namenode.ToString() +
                             " does not run on this machine: start it, or run `tusk login`");
+  }
+  if (!BelongsToDaemons(*socket, secret_file)) {
+    return UnavailableError(socket->peer() + " is not known to belong to the owner of " +
+                            secret_file +
+                            ": that file's folder must be open to you, or run `tusk login`");
   }
   const Deadline deadline = Deadline::After(kUnixLoginTimeout);
   char verdict = 0;
@@ -75,13 +91,14 @@ StatusOr<Credentials> AskForUnixLogin(const HostPort& namenode) {
   return verdict == kUnixLoginRefused ? LoginError(body) : UnavailableError(body);
 }
 
-StatusOr<RpcIdentity> LogInByUnixAccount(const Configuration& conf) {
+StatusOr<RpcIdentity> LogInByUnixAccount(const Configuration& conf,
+                                         const std::string& secret_file) {
   ASSIGN_OR_RETURN(const std::string account, ProcessUserName());
   ASSIGN_OR_RETURN(const std::vector<HostPort> namenodes, OwnNameNodes(conf));
-  const auto ask_each = [namenodes] {
+  const auto ask_each = [namenodes, secret_file] {
     StatusOr<Credentials> answer = UnavailableError("no NameNode is configured");
     for (const HostPort& namenode : namenodes) {
-      answer = AskForUnixLogin(namenode);
+      answer = AskForUnixLogin(namenode, secret_file);
       if (answer.ok() || answer.status().code() == Code::kUnauthenticated) break;
     }
     return answer;
@@ -155,7 +172,7 @@ StatusOr<RpcIdentity> LogIn(const Configuration& conf, const std::string& user) 
   ASSIGN_OR_RETURN(const std::string secret_file, conf.Get(keys::kClusterSecretFile));
   if (::access(secret_file.c_str(), R_OK) == 0) return LogInBySecret(conf, secret_file, user);
   ASSIGN_OR_RETURN(const bool by_account, conf.Get(keys::kUnixLogin));
-  if (by_account) return OnlyAs(user, LogInByUnixAccount(conf));
+  if (by_account) return OnlyAs(user, LogInByUnixAccount(conf, secret_file));
   return LoginError(
       "this cluster is secure, and you are not logged in: run `tusk login FILE` with the file "
       "from its administrator");

@@ -132,7 +132,7 @@ Status ReportBadBlocks(OpContext& ns, const Caller& caller,
           "a reader reports a corrupt replica; to have it replaced, read the file as its owner "
           "block={} reader={}",
           BlockName(block.block.block), caller.user.name);
-      return Status::Ok();
+      continue;
     }
     for (size_t i = 0; i < block.locations.size(); ++i) {
       const std::string storage = i < block.storage_ids.size() ? block.storage_ids[i] : "";
