@@ -61,6 +61,7 @@ refused "ann is on lines 2 and 4" tusk users add roster.csv
 refused "No such file" hdfs dfs -ls /user/bo
 printf '%s\n' username ann bo >roster.csv
 HADOOP_USER_NAME=cy hdfs dfs -mkdir -p /tmp/hadoop-yarn/staging/bo/.staging
+refused "nobody could write" tusk users add roster.csv --quota 100m
 tusk users add roster.csv --quota 1g
 expect_equal "$(hdfs dfs -ls /tmp/hadoop-yarn/staging/bo)" "" "what cy has left in bo's staging folder"
 said=$(findings)
@@ -73,7 +74,7 @@ expect_contains "$(as_student hdfs dfs -count -q .)" 1073741824
 expect_contains "$(as_student tusk env)" "HADOOP_USER_NAME=ann"
 refused "with sudo on the master" as_student tusk users revoke bo
 refused "has no token" tusk users revoke anne
-tusk users revoke ann
+tusk users revoke Ann
 expect_contains "$(tusk users add roster.csv)" "Still revoked: ann"
 tusk users renew ann --out renewed
 refused revoked as_student tusk login logins/ann.tusk
@@ -83,6 +84,7 @@ expect_equal "$(find student -type f)" ""
 
 echo "enrolling again, where jobs are staged in the homes"
 tusk token cancel "$(tusk token list ann | awk 'NR == 2 { print $1 }')"
+expect_contains "$(tusk users list)" "no valid login file"
 hdfs dfs -chown cy /user/ann
 sed -i 's|</configuration>|<property><name>yarn.app.mapreduce.am.staging-dir</name><value>/user</value></property>&|' \
   "$cluster/conf/mapred-site.xml"

@@ -30,6 +30,9 @@ class RosterTest(unittest.TestCase):
     def test_a_column_can_be_named(self) -> None:
         self.assertEqual(names_in(b"Email,Kennung\na@example.org,ann\n", "kennung"), ["ann"])
 
+    def test_a_student_number_is_a_name(self) -> None:
+        self.assertEqual(names_in(b"login\n0026123\n"), ["0026123"])
+
     def test_a_bad_roster_is_refused_with_its_cause(self) -> None:
         for content, cause in {
             b"email\nann@a.example\nbo\nAnn@b.example\n": "ann is on lines 2 and 4",

@@ -50,9 +50,9 @@ def _users(parser: ArgumentParser, words: list[str]) -> None:
         terms = users.Terms(given.out, given.life, given.quota, given.files)
         users.add(cluster, roster.read_names(given.roster, given.column), terms)
     elif given.action == "renew":
-        users.renew(cluster, given.name, users.Terms(given.out, given.life))
+        users.renew(cluster, given.names, users.Terms(given.out, given.life))
     elif given.action == "revoke":
-        users.revoke(cluster, given.name)
+        users.revoke(cluster, given.names)
     else:
         users.print_list(cluster)
 
@@ -71,7 +71,7 @@ def _declare_users_actions(parser: ArgumentParser) -> None:
     revoke = actions.add_parser("revoke", help="end a user's logins and jobs")
     renew = actions.add_parser("renew", help="replace a user's login file, or admit a revoked user again")
     for action in (revoke, renew):
-        action.add_argument("name", metavar="NAME")
+        action.add_argument("names", metavar="NAME", nargs="+", type=str.lower)
     for action in (add, renew):
         action.add_argument("--life", metavar="TIME", type=life, help="how long a login file works; default 200d")
         action.add_argument("--out", metavar="DIR", type=Path, default="logins", help="for the files; default logins")

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 
 from tusk._setup.cluster import Cluster
 
+_UNIT_BITS = {"k": 10, "m": 20, "g": 30, "t": 40}
 _HOMES = "dfs.user.home.dir.prefix"
 _STAGING = "yarn.app.mapreduce.am.staging-dir"
 _NEW_HISTORY = "mapreduce.jobhistory.intermediate-done-dir"
@@ -51,11 +52,31 @@ def set_quotas(cluster: Cluster, users: Sequence[str], space: str | None, names:
         cluster.run("dfsadmin", "-setQuota", str(names), *folders)
 
 
+def check_space_quota(cluster: Cluster, quota: str) -> None:
+    """A file that is being written counts a whole block for each replica."""
+    least = _bytes(cluster.setting("dfs.blocksize")) * int(cluster.setting("dfs.replication"))
+    if _bytes(quota) <= least:
+        raise ValueError(
+            f"with a quota of {quota} nobody could write: give well over {least >> 20}m, a block's replicas"
+        )
+
+
+def users_with_homes(cluster: Cluster) -> set[str]:
+    paths = cluster.run("dfs", "-ls", "-C", cluster.setting(_HOMES)).splitlines()
+    return {path.rpartition("/")[2] for path in paths}
+
+
 def without_quota(cluster: Cluster, users: Sequence[str]) -> list[str]:
     """Returns those whose home has no quota yet."""
     homes = _folders(cluster, _HOMES, users)
     counts = [line.split() for line in cluster.run("dfs", "-count", "-u", *homes).splitlines()]
     return [user for user, (names, _, space, *_) in zip(users, counts) if names == space == "none"]
+
+
+def _bytes(size: str) -> int:
+    if size.isdigit():
+        return int(size)
+    return int(size[:-1]) << _UNIT_BITS[size[-1].lower()]
 
 
 def _stages_in_homes(cluster: Cluster) -> bool:

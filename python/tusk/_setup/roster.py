@@ -14,8 +14,8 @@ from typing import NamedTuple
 _HEADERS = "username login loginid sisloginid netid account user userid email emailaddress mail name".split()
 _DELIMITERS = ",;\t|"
 _WORKBOOK_SIGNATURES = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")
-_USER_NAME = re.compile(r"[a-z][a-z0-9._-]{0,31}")
-_USER_NAME_RULE = "use up to 32 of a-z, 0-9, dot, dash and underscore, with a letter first"
+_USER_NAME = re.compile(r"[a-z0-9][a-z0-9._-]{0,31}")
+_USER_NAME_RULE = "use up to 32 of a-z, 0-9, dot, dash and underscore, with a letter or digit first"
 # Administrators' usual accounts, and the names of shared folders beside the users' own.
 _RESERVED = frozenset("dr.who hadoop hdfs history hive mapred nobody root supergroup tusk tusk-job yarn".split())
 _SUMMARY_ROWS = ("total", "subtotal")

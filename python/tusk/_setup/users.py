@@ -1,4 +1,4 @@
-"""`tusk users`: enrols, lists and revokes the users of a secure cluster. The NameNode's tokens are its only record."""
+"""`tusk users`: enrols, lists and revokes the users of a secure cluster. Tokens and homes are its only record."""
 
 from __future__ import annotations
 
@@ -45,6 +45,8 @@ class _Token(NamedTuple):
 def add(cluster: Cluster, names: Sequence[str], terms: Terms) -> None:
     """The token comes last, so the next run completes a user whom this one has left unfinished."""
     _check_no_administrator(cluster, names)
+    if terms.space_quota:
+        homes.check_space_quota(cluster, terms.space_quota)
     revoked = _revoked(cluster).intersection(names)
     enrolled = {token.user for token in _login_tokens(cluster)}.intersection(names)
     new = [name for name in names if name not in revoked | enrolled]
@@ -60,28 +62,33 @@ def add(cluster: Cluster, names: Sequence[str], terms: Terms) -> None:
         print(f"Give each of them their own file from {terms.folder}, for `tusk login FILE`. It is their password.")
     if enrolled:
         homes.set_quotas(cluster, sorted(enrolled), terms.space_quota, terms.name_quota)
-        print(f"Enrolled earlier: {len(enrolled)}. `tusk users renew NAME` replaces a lost file.")
+        changed = ", who get these quotas" if terms.space_quota or terms.name_quota else ""
+        print(f"Enrolled earlier: {len(enrolled)}{changed}. `tusk users renew NAME` replaces a lost file.")
     if revoked:
         print(f"Still revoked: {', '.join(sorted(revoked))}. `tusk users renew NAME` admits one again.")
 
 
-def renew(cluster: Cluster, name: str, terms: Terms) -> None:
-    roster.check_name(name)
-    _check_known(cluster, name)
+def renew(cluster: Cluster, names: Sequence[str], terms: Terms) -> None:
+    for name in names:
+        roster.check_name(name)
+    _check_known(cluster, names)
     _make_output_folder(terms.folder)
-    cluster.run("token", "revoke", name)  # Whoever has found the old file may also hold a job's token.
-    _write_login_files(cluster, [name], terms)
-    print(f"{terms.folder / name}.tusk is the new login file. Earlier ones have stopped working.")
+    for name in names:
+        cluster.run("token", "revoke", name)  # Whoever has found the old file may also hold a job's token.
+        _write_login_files(cluster, [name], terms)
+        print(f"{terms.folder / name}.tusk is the new login file. Earlier ones have stopped working.")
 
 
-def revoke(cluster: Cluster, name: str) -> None:
-    _check_known(cluster, name)
-    cluster.run("token", "revoke", name)
-    print(f"{name} is revoked: all logins and jobs end within a minute. The files stay.")
+def revoke(cluster: Cluster, names: Sequence[str]) -> None:
+    _check_known(cluster, names)
+    for name in names:
+        cluster.run("token", "revoke", name)
+        print(f"{name} is revoked: all logins and jobs end within a minute. The files stay.")
 
 
 def print_list(cluster: Cluster) -> None:
-    states = {token.user: f"until {token.expiry}" for token in _login_tokens(cluster)}
+    states = dict.fromkeys(homes.users_with_homes(cluster) - {cluster.user}, "has a home, but no valid login file")
+    states.update({token.user: f"until {token.expiry}" for token in _login_tokens(cluster)})
     states.update(dict.fromkeys(_revoked(cluster), "revoked"))
     for name, state in sorted(states.items()):
         print(f"{name:32} {state}")
@@ -100,10 +107,12 @@ def _revoked(cluster: Cluster) -> set[str]:
     return set(cluster.run("token", "revoked").splitlines())
 
 
-def _check_known(cluster: Cluster, name: str) -> None:
+def _check_known(cluster: Cluster, names: Sequence[str]) -> None:
     """A mistyped name must not pass for a success."""
-    if name not in {token.user for token in _tokens(cluster)} | _revoked(cluster):
-        raise ValueError(f"{name!r} has no token: see `tusk users list`; `tusk users add` replaces an expired one")
+    known = {token.user for token in _tokens(cluster)} | _revoked(cluster) | homes.users_with_homes(cluster)
+    for name in names:
+        if name not in known:
+            raise ValueError(f"{name!r} has no token and no home: see `tusk users list`")
 
 
 def _check_no_administrator(cluster: Cluster, names: Sequence[str]) -> None:
