@@ -28,7 +28,8 @@ class Configuration {
 
   // The *-site.xml files of `dir`, those which exist; kNotFound when `dir` does not.
   static StatusOr<Configuration> Load(const std::string& dir);
-  // For mains: `config_dir` (--config), else TUSK_CONF_DIR, else HADOOP_CONF_DIR, else /etc/tusk.
+  // For mains: `config_dir` (--config), else TUSK_CONF_DIR, else HADOOP_CONF_DIR, else that of
+  // `tusk login`, else /etc/tusk.
   static StatusOr<Configuration> LoadDefault(const std::string& config_dir);
   // The folder LoadDefault would take; "" for none.
   static std::string FindConfDir(const std::string& config_dir);
@@ -90,10 +91,8 @@ class Configuration {
 };
 
 // kUnimplemented when hadoop.security.authentication asks for more than "simple": going on without
-// would be less than the administrator believes. Every client asks before it starts.
+// would be less than the administrator believes. Every client and daemon asks first.
 Status CheckAuthentication(const Configuration& configuration);
-// And every daemon this, which also refuses a policy for protocols that no daemon checks.
-Status CheckDaemonSecurity(const Configuration& configuration);
 
 // The declared key of that name, or nullptr.
 const KeyRef* FindKey(std::string_view name);

@@ -62,7 +62,7 @@ inline constexpr StringKey kAuthentication{
         "its tokens."};
 inline constexpr BoolKey kAuthorization{.name = "hadoop.security.authorization",
                                         .fallback = false,
-                                        .doc = "Whether the NameNode obeys hadoop-policy.xml."};
+                                        .doc = "Whether the daemons obey hadoop-policy.xml."};
 inline constexpr StringKey kGroupOverrides{
     .name = "hadoop.user.group.static.mapping.overrides",
     .fallback = "dr.who=;",

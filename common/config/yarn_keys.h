@@ -300,8 +300,8 @@ inline constexpr ListKey kEnvWhitelist{
 inline constexpr StringKey kContainerExecutor{
     .name = "tusk.nodemanager.container-executor",
     .doc =
-        "Path of the setuid helper that runs containers as the user tusk-job; empty: they run as "
-        "the NodeManager's own user."};
+        "Path of the setuid helper that runs containers under other Unix ids; empty: in secure "
+        "mode that of `tusk isolate`, else none."};
 
 inline constexpr KeyRef kYarnKeys[] = {
     &kResourceManagerHost,

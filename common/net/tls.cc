@@ -163,10 +163,11 @@ class TlsCipher final : public StreamCipher {
   Status Failure() const {
     const long verdict = SSL_get_verify_result(ssl());
     if (SSL_get_verify_mode(ssl()) != SSL_VERIFY_NONE && verdict != X509_V_OK) {
-      return UnauthenticatedError(std::string("its certificate is not accepted (") +
-                                  X509_verify_cert_error_string(verdict) +
-                                  "): check this machine's clock, the server's name and "
-                                  "tusk.tls.authority.file, or renew it");
+      return UnauthenticatedError(
+          std::string("its certificate is not accepted (") +
+          X509_verify_cert_error_string(verdict) +
+          "): check this machine's clock and tusk.tls.authority.file; after the cluster has "
+          "changed its authority, users need new login files");
     }
     if (ERR_GET_REASON(ERR_peek_error()) == SSL_R_WRONG_VERSION_NUMBER) {
       return UnauthenticatedError(

@@ -147,7 +147,8 @@ StatusOr<Credentials> ReadUsersTokenFile(const Configuration& conf) {
   StatusOr<Credentials> file = IsTokenFileOnlyACopy() ? Credentials() : ProcessCredentials();
   if (file.ok() && file->tokens.empty() && !path.empty()) file = ReadCredentialsFile(path);
   if (file.ok()) return file;
-  return LoginError(file.status().message() + ": copy it again, or run `tusk login`");
+  return LoginError(file.status().message() +
+                    ": copy it again, or unset HADOOP_TOKEN_FILE_LOCATION and run `tusk login`");
 }
 
 // Only the cluster secret lets a client choose its name.

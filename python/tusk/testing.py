@@ -56,6 +56,7 @@ class Cluster:
         self._options = ["--workers", str(workers)]
         for key, value in {**_DEFAULTS, **(conf or {})}.items():
             self._options += ["-D", f"{key}={str(value).lower() if isinstance(value, bool) else value}"]
+        self._web_scheme = "https" if "tusk.security.encryption=true" in self._options else "http"
         self._cleanup = ExitStack()
 
     @property
@@ -65,7 +66,7 @@ class Cluster:
     @property
     def webhdfs_url(self) -> str:
         """What WebHDFS clients are given. They append /webhdfs/v1 themselves."""
-        return f"http://{self.host}:{self.http_port}"
+        return f"{self._web_scheme}://{self.host}:{self.http_port}"
 
     def __enter__(self) -> Cluster:
         problem = "no range of ports is free"

@@ -27,6 +27,8 @@ has_no_token() { [[ $(tusk token list) != *"$application"* ]]; }
 status_says() { [[ $(yarn application -status "$application") = *"$1"* ]]; }
 echo 'one two one' | as alice tusk dfs -put - words
 
+refused "Permission denied" bob tusk dfs -ls "/user/$(id -un)"
+
 echo "== a staging folder that another user has made"
 as bob tusk dfs -mkdir /staging/alice
 as bob tusk dfs -chmod 777 /staging/alice

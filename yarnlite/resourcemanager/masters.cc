@@ -37,10 +37,11 @@ std::string MasterDiagnostics(const ApplicationAttemptId& attempt, const Contain
   return text;
 }
 
-Status AttemptGone(const ApplicationAttemptId& id) {
-  return NotFoundError(
-      "Application attempt " + id.ToString() + " doesn't exist in ApplicationMasterService cache.",
-      Reason::kApplicationAttemptNotFound);
+// A driver beside its user has no other way to learn `why`.
+Status AttemptGone(const ApplicationAttemptId& id, const std::string& why = "") {
+  const std::string gone =
+      "Application attempt " + id.ToString() + " doesn't exist in ApplicationMasterService cache.";
+  return NotFoundError(why.empty() ? gone : gone + " " + why, Reason::kApplicationAttemptNotFound);
 }
 
 Status NotRegistered(const ApplicationAttemptId& id) {
@@ -127,7 +128,7 @@ void ResourceManager::EndAttemptLocked(Application* application, Attempt* attemp
   }
   room_changed_ = true;
   if (AllocateDone held = attempt->session.TakeHeld()) {
-    StatusOr<AllocateAnswer> answer = AttemptGone(attempt->id);
+    StatusOr<AllocateAnswer> answer = AttemptGone(attempt->id, attempt->diagnostics);
     if (spare_master) answer = attempt->session.EmptyAnswer();
     outbox_.Reply([held = std::move(held), answer = std::move(answer)] { held(answer); });
   }
@@ -248,7 +249,8 @@ AllocateAnswer ResourceManager::AnswerLocked(Attempt* attempt) {
 StatusOr<Attempt*> ResourceManager::CallerLocked(const ApplicationAttemptId& id) {
   if (!active_) return NotActiveError();
   Attempt* attempt = applications_.FindAttempt(id);
-  if (attempt == nullptr || attempt->ended()) return AttemptGone(id);
+  if (attempt == nullptr) return AttemptGone(id);
+  if (attempt->ended()) return AttemptGone(id, attempt->diagnostics);
   attempt->last_heard = clock_->Now();
   return attempt;
 }

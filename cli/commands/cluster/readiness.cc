@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "cli/commands/cluster/site_files.h"
 #include "client/file_system.h"
 #include "client/shared_directory.h"
 #include "common/base/hex.h"
@@ -251,7 +252,9 @@ Status ClusterProbe::MakeUsualDirectories() {
     RETURN_IF_ERROR(fs->Mkdirs("/tmp"));
     RETURN_IF_ERROR(fs->SetPermission("/tmp", {01777}));
   }
-  return fs->Mkdirs(fs->HomeDirectory());
+  RETURN_IF_ERROR(fs->Mkdirs(fs->HomeDirectory()));
+  if (!IsTurnedOn(options_, keys::kSecureMode)) return Status::Ok();
+  return fs->SetPermission(fs->HomeDirectory(), {0700});
 }
 
 Status ClusterProbe::MakeStagingDirectory() {

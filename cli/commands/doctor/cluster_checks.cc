@@ -147,6 +147,11 @@ Status CheckYarn(const Configuration& conf, std::vector<Daemon>* daemons, Findin
                    yarn->Nodes({NodeState::kRunning, NodeState::kUnhealthy, NodeState::kLost,
                                 NodeState::kNew, NodeState::kDecommissioning}));
   JudgeQueueFiles(conf, findings);
+  ASSIGN_OR_RETURN(const auto stopped, yarn->Nodes({NodeState::kShutdown}));
+  for (const yarnlite::NodeReport& node : stopped) {
+    findings->Note("the NodeManager " + node.id.ToString() + " was stopped and has not come back",
+                   "if it runs, its log says why it is refused");
+  }
   if (nodes.empty()) findings->Problem("no NodeManager has registered", "start one on each worker");
   for (const yarnlite::NodeReport& node : nodes) {
     const std::string who = "the NodeManager " + node.id.ToString();
