@@ -44,12 +44,12 @@
   <property>
     <name>hadoop.security.authentication</name>
     <value>simple</value>
-    <description>simple: the client names its user. Others are not supported yet.</description>
+    <description>Only simple is supported. A secure cluster spells it SIMPLE, which makes hdfs-native use its tokens.</description>
   </property>
   <property>
     <name>hadoop.security.authorization</name>
     <value>false</value>
-    <description>Whether the NameNode obeys hadoop-policy.xml.</description>
+    <description>Whether the daemons obey hadoop-policy.xml.</description>
   </property>
   <property>
     <name>hadoop.user.group.static.mapping.overrides</name>
@@ -175,5 +175,80 @@
     <name>hadoop.caller.context.enabled</name>
     <value>false</value>
     <description>Whether a line of the audit log ends with the client's caller context.</description>
+  </property>
+  <property>
+    <name>tusk.security.enabled</name>
+    <value>false</value>
+    <description>Secure mode: every port authenticates its callers. Set it on all machines alike.</description>
+  </property>
+  <property>
+    <name>tusk.security.encryption</name>
+    <value>false</value>
+    <description>Whether a secure cluster encrypts its traffic. Set it on all machines alike.</description>
+  </property>
+  <property>
+    <name>tusk.security.token.file</name>
+    <value></value>
+    <description>The user's token file, unless HADOOP_TOKEN_FILE_LOCATION names one.</description>
+  </property>
+  <property>
+    <name>tusk.security.unix-login</name>
+    <value>false</value>
+    <description>Whether each Unix account of a NameNode's machine is logged in under its own name.</description>
+  </property>
+  <property>
+    <name>tusk.security.trust-all-users</name>
+    <value>false</value>
+    <description>Whether a secure worker without `tusk isolate` runs everybody's jobs. They can then read the cluster secret.</description>
+  </property>
+  <property>
+    <name>tusk.security.key.roll-interval</name>
+    <value>1d</value>
+    <description>How long one key signs new tokens.</description>
+  </property>
+  <property>
+    <name>dfs.block.access.token.lifetime</name>
+    <value>10h</value>
+    <description>How long block tokens and data encryption keys last. They cannot be revoked.</description>
+  </property>
+  <property>
+    <name>tusk.security.revocation.poll-interval</name>
+    <value>5s</value>
+    <description>How often the other daemons ask the NameNode which tokens are still valid.</description>
+  </property>
+  <property>
+    <name>tusk.security.job-token.renew-interval</name>
+    <value>1h</value>
+    <description>How often the ResourceManager renews a job's token, which then lasts 24 times as long.</description>
+  </property>
+  <property>
+    <name>tusk.resourcemanager.audit.log.file</name>
+    <value></value>
+    <description>File of the ResourceManager's audit log, in any mode; empty: none.</description>
+  </property>
+  <property>
+    <name>tusk.nodemanager.audit.log.file</name>
+    <value></value>
+    <description>File of the NodeManager's audit log, in any mode; empty: none.</description>
+  </property>
+  <property>
+    <name>tusk.tls.certificate.file</name>
+    <value></value>
+    <description>PEM file with this machine's certificate and its chain; empty: the cluster issues one.</description>
+  </property>
+  <property>
+    <name>tusk.tls.key.file</name>
+    <value>${tusk.tls.certificate.file}</value>
+    <description>PEM file with the private key of that certificate, without a passphrase.</description>
+  </property>
+  <property>
+    <name>tusk.tls.authority.file</name>
+    <value></value>
+    <description>PEM file with the authorities by which clients check the daemons' certificates.</description>
+  </property>
+  <property>
+    <name>tusk.tls.authority</name>
+    <value></value>
+    <description>The text of that file, which takes its place. Jobs get it in their configuration.</description>
   </property>
 </configuration>

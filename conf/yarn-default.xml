@@ -289,6 +289,6 @@
   <property>
     <name>tusk.nodemanager.container-executor</name>
     <value></value>
-    <description>Path of the setuid helper that runs containers as the user tusk-job; empty: they run as the NodeManager's own user.</description>
+    <description>Path of the setuid helper that runs containers under other Unix ids; empty: in secure mode that of `tusk isolate`, else none.</description>
   </property>
 </configuration>
