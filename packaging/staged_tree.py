@@ -89,7 +89,8 @@ def stage(prefix: Path) -> None:
 
 def oldest_system(prefix: Path) -> OldestSystem:
     """Returns what the installed files need, by the versions of the symbols that they ask for."""
-    files = [str(path) for name in ("bin", "lib") for path in (prefix / "lib/tusk" / name).rglob("*") if path.is_file()]
+    paths = [path for name in ("bin", "lib") for path in (prefix / "lib/tusk" / name).rglob("*")]
+    files = [str(path) for path in paths if path.is_file() and path.suffix != ".conf"]
     asked = subprocess.check_output(["objdump", "-p", *files], text=True)
     glibc = max(int(minor) for minor in re.findall(r"\bGLIBC_2\.(\d+)", asked))
     cxx = max(int(minor) for minor in re.findall(r"\bGLIBCXX_3\.4\.(\d+)", asked))

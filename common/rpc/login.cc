@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <cstdlib>
 
 #include "common/concurrent/mutex.h"
@@ -55,13 +56,21 @@ Status LoginError(std::string message) {
   return UnauthenticatedError(std::move(message), Reason::kAccessControl);
 }
 
+// The owner of a file or, if it is hidden from us, of the closed folder above it.
+std::optional<uid_t> VisibleOwner(std::string path) {
+  struct stat info{};
+  while (::stat(path.c_str(), &info) != 0) {
+    const size_t slash = path.rfind('/');
+    if (errno != EACCES || slash == std::string::npos) return std::nullopt;
+    path.resize(slash);
+  }
+  return info.st_uid;
+}
+
 // Any account can take the socket's name while its NameNode is down.
 bool BelongsToDaemons(const Socket& socket, const std::string& secret_file) {
   const StatusOr<UnixPeer> server = UnixPeerOf(socket);
-  if (!server.ok()) return false;
-  struct stat secret{};
-  return server->uid == 0 ||
-         (::stat(secret_file.c_str(), &secret) == 0 && secret.st_uid == server->uid);
+  return server.ok() && (server->uid == 0 || server->uid == VisibleOwner(secret_file));
 }
 
 StatusOr<Credentials> AskForUnixLogin(const HostPort& namenode, const std::string& secret_file) {
@@ -72,8 +81,7 @@ StatusOr<Credentials> AskForUnixLogin(const HostPort& namenode, const std::strin
   }
   if (!BelongsToDaemons(*socket, secret_file)) {
     return UnavailableError(socket->peer() + " is not known to belong to the owner of " +
-                            secret_file +
-                            ": that file's folder must be open to you, or run `tusk login`");
+                            secret_file + ": tell the administrator, or run `tusk login`");
   }
   const Deadline deadline = Deadline::After(kUnixLoginTimeout);
   char verdict = 0;

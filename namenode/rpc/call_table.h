@@ -87,9 +87,8 @@ class CallTable {
     AddEntry({operation, &PathsOf<Request>});
     protocol_.RegisterAsync<Request, Response>(
         operation.method,
-        [kind = operation.kind, run = std::move(run)](AsyncCall<Request, Response> call) {
-          const Caller caller = CallerOf(call.call(), kind);
-          run(caller, std::move(call));
+        [kind = operation.kind, run = std::move(run)](const AsyncCall<Request, Response>& call) {
+          run(CallerOf(call.call(), kind), call);
         },
         operation.run);
   }

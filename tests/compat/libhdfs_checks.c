@@ -333,6 +333,7 @@ static void Additions(void) {
   hdfsTuskWaitForNameNode(0);  // It changes nothing while the NameNode is there.
   EXPECT(hdfsDelete(fs, "/added", 1) == 0);
   hdfsTuskWaitForNameNode(1);
+  EXPECT(hdfsTuskSaveLogin(fs, "token") == -1 && errno == ENOTSUP);  // This cluster is not secure.
 }
 
 int main(int argc, char** argv) {

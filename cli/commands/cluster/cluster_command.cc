@@ -317,8 +317,10 @@ void MakeFirstDirectories(const ClusterArguments& arguments, const ClusterOption
                  made.message().c_str());
   };
   ClusterProbe probe(options);
-  if (arguments.is_default || arguments.lesson) warn("home", probe.MakeUsualDirectories());
-  if (IsTurnedOn(options, keys::kSecureMode)) warn("staging", probe.MakeStagingDirectory());
+  const bool secure = IsTurnedOn(options, keys::kSecureMode);
+  if (arguments.is_default || arguments.lesson || secure)
+    warn("home", probe.MakeUsualDirectories());
+  if (secure) warn("staging", probe.MakeStagingDirectory());
 }
 
 int RunStart(const ClusterArguments& arguments) {

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Sequence
 
-from tusk._setup.cluster import Cluster
+from tusk._setup.cluster import Cluster, CommandError
 
 _UNIT_BITS = {"k": 10, "m": 20, "g": 30, "t": 40}
 _HOMES = "dfs.user.home.dir.prefix"
@@ -62,7 +62,12 @@ def check_space_quota(cluster: Cluster, quota: str) -> None:
 
 
 def users_with_homes(cluster: Cluster) -> set[str]:
-    paths = cluster.run("dfs", "-ls", "-C", cluster.setting(_HOMES)).splitlines()
+    try:
+        paths = cluster.run("dfs", "-ls", "-C", cluster.setting(_HOMES)).splitlines()
+    except CommandError as error:
+        if "No such file" not in str(error):
+            raise
+        return set()
     return {path.rpartition("/")[2] for path in paths}
 
 
