@@ -60,9 +60,10 @@ follow() {  # PAGE HEADING [AFTER]
 }
 
 # Fails when the pages have a command that was not typed. A block that names its language holds no commands.
+# Those of secure mode are run by the secure_*_test.sh scripts, since this cluster is open.
 expect_all_typed() {
   awk -F '`' '/^```/ { block = !block; data = $4 != ""; next } data { next } !block && /^#/ { next } block { sub(/  .*/, ""); print; next }
-    { for (i = 2; i <= NF; i += 2) if ($i ~ /^(tusk|hdfs|yarn|mapred|systemctl|runuser|apt-get|install) / && $i !~ /^tusk cluster/) print $i }' \
+    { for (i = 2; i <= NF; i += 2) if ($i ~ /^(tusk|hdfs|yarn|mapred|systemctl|runuser|apt-get|install) / && $i !~ /^tusk (cluster|token|login|users|setup)/) print $i }' \
     "${typed_pages[@]}" >"$scratch/on-page"
   [ "$(wc -l <"$scratch/on-page")" -ge 30 ] || fail "the commands of the pages were not found"
   expect_equal "$(grep -vxFf "$scratch/typed" "$scratch/on-page" || true)" "" "commands of the pages that no test runs"
