@@ -15,11 +15,11 @@ step() { echo "[$SECONDS s] $*"; }
 user() { on node1 env -C "$scratch" "$@"; }
 
 # A student's machine. It is a host of its own too, because Java's masters listen on all addresses.
-one_machine() {  # [OPTION OF tusk cluster start]...
+one_machine() {
   step "on one machine"
   make_hosts 1 debian
   on node1 mount --bind "$compat_cache" "$installed"
-  on node1 tusk cluster start --dir "$own_disk/cluster" --workers 2 -D yarn.nodemanager.resource.memory-mb=4096 "$@" >/dev/null
+  on node1 tusk cluster start --dir "$own_disk/cluster" --workers 2 -D yarn.nodemanager.resource.memory-mb=4096 >/dev/null
   export HADOOP_CONF_DIR=$own_disk/cluster/conf
 }
 
