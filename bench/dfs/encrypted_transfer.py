@@ -39,6 +39,6 @@ def measure(bench: Bench) -> list[Row]:
 
         put = compare("encrypted put of 1 GiB", partial(transfer.put_one, source=source, replication=1))
         for cluster in (encrypted, plain, hadoop) if bench.with_references else (encrypted,):
-            cluster.dfs("-D", "dfs.replication=1", "-put", source, "/gigabyte")
+            cluster.measured("dfs", "-D", "dfs.replication=1", "-put", source, "/gigabyte")
         get_over_tcp = partial(transfer.get_one, target=source.with_name("got"), settings=transfer.OVER_TCP)
         return [put, compare("encrypted get of 1 GiB", get_over_tcp)]
