@@ -130,9 +130,9 @@ TEST_F(NodeLinkServiceTest, ANodeThatLeavesWhileItsRackIsLookedUpDoesNotComeToLi
     EXPECT_TRUE(Eventually(
         seconds(20), [&] { return std::filesystem::exists(dir_.File("racks.asked-127.0.0.1")); }));
   }
+  server_->Stop(Duration(0));  // It returns once the service has heard of the stream's end.
   Answer();
   EXPECT_TRUE(Eventually(seconds(20), [&] { return racks_.Find("127.0.0.1").has_value(); }));
-  server_->Stop(Duration(0));
   link_.Stop();
   EXPECT_EQ(core_.Metrics().node_managers, 0);
 }
