@@ -1,16 +1,39 @@
 #include "namenode/rpc/call_table.h"
 
+#include <vector>
+
 #include "common/security/digest.h"
 
 namespace tusk::namenode {
+namespace {
+
+constexpr size_t kCachedClientIds = 256;
+
+// Hashing for each call would take a twentieth of its time. A connection's calls nearly always
+// repeat one client id, so each thread keeps the latest result for its connections.
+std::string ClientIdOfUser(const RpcCall& call) {
+  struct Entry {
+    std::string client_id;
+    std::string user;
+    std::string hash;
+  };
+  thread_local std::vector<Entry> cache(kCachedClientIds);
+  Entry& entry = cache[call.peer().connection_id % cache.size()];
+  const std::string& client_id = call.client_id();
+  const std::string& user = call.user().name;
+  if (entry.client_id != client_id || entry.user != user) {
+    entry = {client_id, user, Sha256(client_id + user).substr(0, client_id.size())};
+  }
+  return entry.hash;
+}
+
+}  // namespace
 
 Caller CallerOf(const RpcCall& call, CallKind kind) {
   const User& user = call.user();
   if (kind != CallKind::kAtMostOnce) return {user, call.peer().host};
-  std::string client_id = call.client_id();
-  if (user.method != AuthMethod::kSimple) {
-    client_id = Sha256(client_id + user.name).substr(0, client_id.size());
-  }
+  std::string client_id =
+      user.method == AuthMethod::kSimple ? call.client_id() : ClientIdOfUser(call);
   return {user, call.peer().host, std::move(client_id), call.call_id()};
 }
 
