@@ -87,12 +87,14 @@ Status ServicePolicy::Refresh(const Configuration& conf) {
   return Status::Ok();
 }
 
-RpcProtocol ServicePolicy::Authorized(const std::string& acl_key, RpcProtocol protocol) const {
+RpcProtocol ServicePolicy::Authorized(const std::string& acl_key, RpcProtocol protocol,
+                                      const std::function<void(const RpcCall&)>& on_denial) const {
   if (!enabled_) return protocol;
   protocol.WrapHandlers([&](const RpcProtocol::Method& method) -> RpcProtocol::Handler {
-    return [this, acl_key, run = method.handler](const std::shared_ptr<RpcCall>& call) {
+    return [this, acl_key, on_denial, run = method.handler](const std::shared_ptr<RpcCall>& call) {
       Status allowed = Check(acl_key, *call);
       if (allowed.ok()) return run(call);
+      if (on_denial) on_denial(*call);
       call->SkipReplyGate();
       call->Finish(std::move(allowed));
     };

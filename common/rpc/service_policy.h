@@ -11,6 +11,7 @@
 // Life:    it outlives the protocols that it guards.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -36,8 +37,9 @@ class ServicePolicy {
 
   // kAuthorization in Hadoop's words. Nobody may use a protocol whose key is not known here.
   Status Check(const std::string& acl_key, const RpcCall& call) const EXCLUDES(mu_);
-  // Returns the protocol with this check before each method.
-  RpcProtocol Authorized(const std::string& acl_key, RpcProtocol protocol) const;
+  // Returns the protocol with this check before each method. `on_denial` is for an audit log.
+  RpcProtocol Authorized(const std::string& acl_key, RpcProtocol protocol,
+                         const std::function<void(const RpcCall&)>& on_denial = nullptr) const;
 
  private:
   struct AccessList {

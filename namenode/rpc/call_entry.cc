@@ -90,12 +90,18 @@ RpcProtocol CallEntry::Guard(const CallTable& table) {
     if (entry.operation.kind != CallKind::kRead) run = NewestCopyOnly(std::move(run));
     return OnTheActive(entry.operation, std::move(run));
   });
-  protocol = deps_.policy->Authorized(table.acl_key(), std::move(protocol));
+  protocol = Authorized(table.acl_key(), std::move(protocol));
   if (protocol.name() == kClientProtocolName) {
     client_protocol_ = protocol;
     client_acl_key_ = table.acl_key();
   }
   return protocol;
+}
+
+RpcProtocol CallEntry::Authorized(const std::string& acl_key, RpcProtocol protocol) const {
+  return deps_.policy->Authorized(acl_key, std::move(protocol), [this](const RpcCall& call) {
+    if (deps_.security != nullptr && deps_.audit != nullptr) Audit(call, /*allowed=*/false);
+  });
 }
 
 Status CallEntry::CheckAccess(Access access, const RpcCall& call) const {

@@ -64,6 +64,8 @@ class CallEntry {
   void Configure(RpcServerOptions* options) const;
   // Returns the table's methods, each behind the steps above.
   RpcProtocol Guard(const CallTable& table);
+  // Puts only the access list before each method. Secure mode audits its denials.
+  RpcProtocol Authorized(const std::string& acl_key, RpcProtocol protocol) const;
 
   // ClientProtocol for a caller that has reached this process in another way than by RPC. The groups of
   // `user` are looked up here. `acts_for` is the name in `doas` or empty, and `host` the caller's IP

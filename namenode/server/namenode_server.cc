@@ -430,8 +430,8 @@ class NamenodeServer::Parts final : public LogGate {
       rpc_->Add(calls_->Guard(table));
     }
     rpc_->Add(calls_->Guard(UserMappingsCalls(&groups_)));
-    rpc_->Add(administration_->policy().Authorized(
-        "security.ha.service.protocol.acl", HaServiceProtocol(role_in_pair(), namesystem_.get())));
+    rpc_->Add(calls_->Authorized("security.ha.service.protocol.acl",
+                                 HaServiceProtocol(role_in_pair(), namesystem_.get())));
     rpc_->Add(calls_->Guard(NamenodeProtocolCalls(storage_->info())));
     return rpc_->Start();
   }

@@ -14,7 +14,8 @@ if [ "${1:-}" = inside ]; then
   chmod a+rX . passwd
   mount --bind passwd /etc/passwd
 fi
-start_cluster --secure --ha --workers 1 -D "tusk.namenode.audit.log.file=$scratch/audit.log"
+start_cluster --secure --ha --workers 1 -D "tusk.namenode.audit.log.file=$scratch/audit.log" \
+  -D hadoop.security.authorization=true -D security.client.protocol.acl.blocked=dave
 
 with() { HADOOP_TOKEN_FILE_LOCATION=$scratch/$1.token "${@:2}"; }  # NAME COMMAND...
 refused() { expect_failure "${@:2}"; expect_contains "$failure" "$1"; }  # WORDS COMMAND...
@@ -47,6 +48,9 @@ audited "allowed=false.ugi=alice (auth:TOKEN).*cmd=refreshUserToGroupsMappings"
 audited "allowed=false.ugi=alice (auth:TOKEN).*cmd=setSafeMode"
 audited "allowed=true.*cmd=issueToken.src=alice"
 audited "allowed=true.*cmd=revokeTokens.src=bob"
+tusk token issue dave dave.token
+refused "denied by configured ACL" with dave hdfs dfs -ls /shared
+audited "allowed=false.ugi=dave.*src=/shared"
 
 # ---- The other NameNode knows the same tokens, and so does one that has restarted.
 kill_hard "$(pid_of "namenode-$first")"
