@@ -84,4 +84,10 @@ echo "revoking, and a second run"
 as_root node1 'tusk users revoke bo; tusk setup master'
 refused revoked as_student bo 'hdfs dfs -ls'
 eventually 60 as_student ann 'hdfs dfs -cat text'
+
+echo "a certificate that is missing stops no daemon"
+missing='<property><name>tusk.tls.certificate.file</name><value>/srv/missing.pem</value></property>'
+as_root node1 "sed -i 's,</configuration>,$missing&,' /etc/tusk/core-site.xml"
+refused "/srv/missing.pem is missing" as_root node1 'tusk setup master --encrypt'
+as_student ann 'hdfs dfs -cat text'
 at_finish=("${at_finish[@]:1}")

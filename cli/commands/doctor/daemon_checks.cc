@@ -14,6 +14,7 @@
 #include "common/config/yarn_keys.h"
 #include "common/net/own_host.h"
 #include "common/process/proc_file.h"
+#include "common/rpc/encryption.h"
 
 namespace tusk::cli {
 namespace {
@@ -176,6 +177,15 @@ Status CheckFolders(std::string_view key, const Configuration& conf, uid_t user,
   return Status::Ok();
 }
 
+// An account that cannot read the secret cannot read the certificate's key either, and learns nothing.
+void CheckCertificateLoads(const Configuration& conf, const std::string& secret_file,
+                           Findings* findings) {
+  const StatusOr<ClusterSecret> secret = ClusterSecret::Load(secret_file);
+  if (!secret.ok()) return;
+  const Status loaded = SetUpDaemonEncryption(conf, *secret);
+  if (!loaded.ok()) findings->Problem(loaded.message(), "no daemon can start with these TLS files");
+}
+
 }  // namespace
 
 std::vector<std::string> DaemonNames() {
@@ -189,6 +199,7 @@ Status CheckDaemons(const std::vector<std::string>& daemons, const Configuration
   if (daemons.empty()) return Status::Ok();
   ASSIGN_OR_RETURN(const std::string secret, conf.Get(keys::kClusterSecretFile));
   const uid_t user = CheckSecret(secret, findings);
+  CheckCertificateLoads(conf, secret, findings);
   RETURN_IF_ERROR(CheckFolders(keys::kLogDir.name, conf, user, findings));
   std::map<HostPort, std::string> taken;
   for (const std::string& daemon : daemons) {

@@ -72,6 +72,7 @@ def run_as_daemons(*words: str) -> None:
 
 def restart(daemons: Sequence[str], role: str) -> None:
     """Starts the daemons with their present configuration, and at each boot if systemd runs."""
+    _check_tls_files(daemons[0])
     if Path("/run/systemd/system").is_dir():
         _restart_units([f"tusk-{daemon}" for daemon in daemons])
         return
@@ -80,6 +81,14 @@ def restart(daemons: Sequence[str], role: str) -> None:
     for daemon in daemons:
         run_as_daemons("--daemon", "start", daemon)
     print(f"systemd does not run here: after each boot, start the daemons by `sudo tusk setup {role}`.")
+
+
+def _check_tls_files(daemon: str) -> None:
+    """Keeps a restart from stopping daemons that could not start again."""
+    doctor = [cluster.program(), "--config", str(CONFIGURATION), "doctor", daemon]
+    report = subprocess.run(doctor, capture_output=True, errors="replace").stdout
+    if problem := re.search(r"^problem: (tusk\.tls\..*)", report, re.MULTILINE):
+        raise ValueError(problem[1])
 
 
 def _restart_units(names: list[str]) -> None:
