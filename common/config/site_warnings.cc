@@ -34,7 +34,7 @@ constexpr UnreadKey kUnread[] = {
      "a standby takes over by itself, without ZooKeeper. Remove it, or Hadoop's own haadmin "
      "refuses "
      "to change roles and calls a failover controller that is not there"},
-    {"dfs.http.policy", "HTTP_ONLY", "pages are served by HTTP only"},
+    {"dfs.http.policy", "HTTP_ONLY", "tusk.security.encryption serves pages by HTTPS"},
     {"dfs.namenode.hosts.provider.classname",
      "org.apache.hadoop.hdfs.server.blockmanagement.HostFileManager",
      "dfs.hosts and dfs.hosts.exclude are lists of hosts"},
@@ -44,8 +44,9 @@ constexpr UnreadKey kUnread[] = {
     {"dfs.namenode.servicerpc-address", "",
      "nothing listens there. Remove it, or Hadoop's own haadmin calls that port in place of "
      "dfs.namenode.rpc-address"},
-    {"hadoop.http.authentication.type", "simple", "the web pages have no login"},
-    {"hadoop.rpc.protection", "authentication", "calls are neither signed nor encrypted"},
+    {"hadoop.http.authentication.type", "simple",
+     "tusk.security.enabled gives the web pages a login"},
+    {"hadoop.rpc.protection", "authentication", "tusk.security.encryption encrypts calls"},
     {"hadoop.security.auth_to_local", "", "a principal's first part is the user's name"},
     {"hadoop.security.group.mapping",
      "org.apache.hadoop.security.JniBasedUnixGroupsMappingWithFallback",
@@ -56,7 +57,7 @@ constexpr UnreadKey kUnread[] = {
     {"net.topology.node.switch.mapping.impl", "org.apache.hadoop.net.ScriptBasedMapping",
      "racks come from net.topology.table.file.name and net.topology.script.file.name"},
     {"yarn.acl.enable", "false",
-     "the queues' access lists always hold, and anybody may look at an application"},
+     "the queues' access lists always hold, and tusk.security.enabled keeps applications private"},
     {"yarn.log-aggregation-enable", "false", "logs of containers stay on their nodes"},
     {"yarn.nodemanager.container-executor.class",
      "org.apache.hadoop.yarn.server.nodemanager.DefaultContainerExecutor",

@@ -8,6 +8,7 @@
 #include "common/base/hex.h"
 #include "common/base/path.h"
 #include "common/base/text.h"
+#include "common/base/web_url.h"
 
 namespace tusk::webhdfs {
 namespace {
@@ -237,7 +238,7 @@ Json ToJson(const ServerDefaults& defaults) {
                        {"writePacketSize", defaults.write_packet_size},
                        {"replication", defaults.replication},
                        {"fileBufferSize", defaults.file_buffer_size},
-                       {"encryptDataTransfer", false},
+                       {"encryptDataTransfer", EncryptsTraffic()},
                        {"trashInterval", defaults.trash_interval_minutes},
                        {"checksumType", static_cast<int>(defaults.checksum_type)},
                        {"keyProviderUri", ""},

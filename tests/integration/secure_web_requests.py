@@ -145,6 +145,10 @@ class SecureWebTest(unittest.TestCase):
             self.expect(ask(url + "&doas=alice", BOB), 403, "AuthorizationException")
         self.expect(ask(redirect(DIARY + "?op=OPEN&doas=alice", bearer("hue")), {}), 200, "dear diary")
 
+    def test_server_defaults_say_whether_blocks_are_encrypted(self) -> None:
+        defaults = json.loads(ask(DIARY + "?op=GETSERVERDEFAULTS", ALICE).text)["FsServerDefaults"]
+        self.assertEqual(defaults["encryptDataTransfer"], DIARY.startswith("https:"))
+
     def test_only_the_secret_gets_a_delegation_token(self) -> None:
         self.expect(ask(FILES + "/?op=GETDELEGATIONTOKEN", ALICE), 403, "cluster secret")
         token = json.loads(ask(FILES + "/?op=GETDELEGATIONTOKEN", ADMINISTRATOR).text)["Token"]["urlString"]
