@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# RDDs, tables and libhdfs on an encrypted cluster, with each kind of login. With TUSK_DEEP=1 also training, streams,
-# Hive and a pair of NameNodes.
+# RDDs, tables, Hive and libhdfs on an encrypted cluster, with each kind of login. With TUSK_DEEP=1 also training,
+# streams and a pair of NameNodes.
 # TIMEOUT: 300 s
 . "$(dirname "$0")/../lib/cluster.sh"
 . "$(dirname "$0")/../lib/tables.sh"
@@ -38,10 +38,17 @@ if deep; then
     --conf spark.tusk.sql.testPath=spill "$program" alice tables
   echo "== a driver in a container"
   as_alice tusk submit --deploy-mode cluster --conf spark.tusk.sql.testPath=workers "$program" alice tables training streams
-  echo "== Hive"
-  expect_equal "$(as_alice tusk hive -S --hiveconf hive.metastore.warehouse.dir=/user/alice/warehouse \
-    -e 'CREATE TABLE t AS SELECT current_user() AS name; SELECT * FROM t')" alice
 fi
+
+echo "== Hive's tables are private, unless the user began in a shared warehouse"
+hive=(tusk hive -S -e 'CREATE TABLE IF NOT EXISTS t AS SELECT current_user() AS name; SELECT * FROM t')
+expect_equal "$(as_alice "${hive[@]}")" alice
+tusk dfs -test -d /user/alice/hive-warehouse/t
+tusk dfs -mkdir -p /user/hive/warehouse
+tusk dfs -chmod 1777 /user/hive/warehouse
+expect_equal "$(HADOOP_USER_NAME=bob "${hive[@]}")" bob
+tusk dfs -test -d /user/hive/warehouse/t
+expect_equal "$(as_alice "${hive[@]}")" alice
 
 echo "== a token is revoked during a session"
 expect_failure as_alice "${locally[@]}" "$program" alice rdds tables revocation

@@ -10,8 +10,11 @@ from typing import Any, NoReturn
 
 from tusk._commands.options import Parser
 from tusk._commands.sql import read_script
+from tusk._driver.hadoop_files import FileSystem
 from tusk._installation import home
 
+_SHARED_WAREHOUSE = "/user/hive/warehouse"
+_PRIVATE_WAREHOUSE = "hive-warehouse"  # In the home.
 _NOTICE = "This is not Apache Hive: Tusk runs HiveQL on its own SQL engine. Its manual's hive.md lists the differences."
 
 
@@ -66,6 +69,16 @@ def _check_paths_are_unambiguous(context: Any) -> None:
         )
 
 
+def _default_warehouse(context: Any) -> str:
+    """On a secure cluster tables are private, but nobody loses sight of the warehouse that they have used so far."""
+    if context._hadoop.get("tusk.security.enabled", "").strip().lower() != "true":
+        return _SHARED_WAREHOUSE
+    dfs = FileSystem(context)
+    if dfs.exists(_PRIVATE_WAREHOUSE) or not dfs.exists(_SHARED_WAREHOUSE):
+        return _PRIVATE_WAREHOUSE
+    return _SHARED_WAREHOUSE
+
+
 def _start_session(warehouse: str | None) -> Any:
     from tusk._tables.start import start
     from tusk.sql import SparkSession
@@ -76,7 +89,7 @@ def _start_session(warehouse: str | None) -> Any:
     if warehouse:
         spark.conf.set(key, warehouse)
     elif spark.sparkContext._on_cluster and not spark.conf.contains(key):
-        spark.conf.set(key, "/user/hive/warehouse")
+        spark.conf.set(key, _default_warehouse(spark.sparkContext))
     return start(spark, is_hive=True).tables
 
 

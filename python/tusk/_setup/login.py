@@ -17,8 +17,6 @@ from tusk._setup.login_file import LoginFile
 _TOKEN_KEY = "tusk.security.token.file"
 _OVERRIDING_VARIABLES = ("TUSK_CONF_DIR", "HADOOP_CONF_DIR", "HADOOP_TOKEN_FILE_LOCATION")
 _FEW_RETRIES = {"ipc.client.connect.max.retries": "0", "dfs.client.failover.max.attempts": "2"}
-# `tusk hive` would otherwise keep all users' tables in one folder. This path is relative to the home.
-_SPARK_DEFAULTS = "spark.sql.warehouse.dir spark-warehouse\n"
 
 
 def log_in(path: Path) -> None:
@@ -76,5 +74,4 @@ def _write_folder(login: LoginFile, folder: Path) -> None:
     if login.authority:
         (folder / site_files.AUTHORITY).write_text(login.authority)
         keys[site_files.AUTHORITY_KEY] = str(folder / site_files.AUTHORITY)
-    (folder / "spark-defaults.conf").write_text(_SPARK_DEFAULTS)
     site_files.update(folder, keys)
