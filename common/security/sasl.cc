@@ -184,9 +184,10 @@ StatusOr<std::string> DigestMd5Client::Respond(std::string_view challenge) {
   const std::string_view offered = Value(said, "qop").empty() ? "auth" : Value(said, "qop");
   const std::string qop = QualityOf(options_);
   if (!ListsToken(offered, qop)) {
-    return UnimplementedError(
-        "the server insists on quality of protection " + std::string(offered) +
-        " (hadoop.rpc.protection): set tusk.security.encryption as its cluster has it");
+    return UnimplementedError("the server insists on quality of protection " +
+                              std::string(offered) +
+                              " (hadoop.rpc.protection): ask for a new login file, or set "
+                              "tusk.security.encryption as its cluster has it");
   }
   const std::string realm(Value(said, "realm").empty() ? kRealm : Value(said, "realm"));
   expected_rspauth_ = DigestMd5Proof(credentials_, realm, nonce, cnonce_, "00000001", qop,

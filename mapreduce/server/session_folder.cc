@@ -42,7 +42,9 @@ StatusOr<std::string> OwnAddress(const Configuration& configuration) {
     if (!nodes.ok()) break;
     socket = Socket::Connect(options.addresses[yarn->active()], {.timeout = options.call_timeout});
   }
-  if (!nodes.ok() && !yarnlite::IsUnanswered(nodes.status())) return nodes.status();
+  const bool has_answered =
+      !yarnlite::IsUnanswered(nodes.status()) || nodes.status().reason() == Reason::kRetriable;
+  if (!nodes.ok() && has_answered) return nodes.status();
   if (!socket.ok()) {
     return UnavailableError("no ResourceManager answers at " +
                             options.addresses[yarn->active()].ToString() + " (" +
