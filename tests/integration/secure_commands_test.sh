@@ -20,8 +20,11 @@ if deep; then start_cluster --workers 1 --ha; else start_cluster --workers 1; fi
 expect_contains "$(cat start.log)" "Anybody on this machine can use it"
 expect_contains "$(findings)" "secure mode is off"
 refused "no secure cluster" tusk token list
-hdfs dfs -mkdir -p /user/ann
+hdfs dfs -mkdir -p /user/ann /user/Dee /user/hive/warehouse
 echo kept | hdfs dfs -put - /user/ann/old
+hdfs dfsadmin -setSpaceQuota 5g /user/Dee
+hdfs dfsadmin -allowSnapshot /
+hdfs dfs -createSnapshot / open
 
 echo "secure mode"
 refused "stop it first" tusk cluster start --secure
@@ -29,7 +32,7 @@ tusk cluster stop
 expect_contains "$(tusk cluster start --secure)" "Secure: "
 expect_contains "$(tusk cluster start)" "Secure: "
 said=$(findings -D dfs.permissions.enabled=false -D tusk.security.trust-all-users=true)
-for open in "not encrypted" "such as /user/ann" "permissions are off" "all users are trusted"; do
+for open in "not encrypted" "2 of the homes" "permissions are off" "all users are trusted"; do
   expect_contains "$said" "$open"
 done
 tusk token issue cy token --life 1h
@@ -59,16 +62,22 @@ echo "users"
 printf '%s\n' username ann bo Ann >roster.csv
 refused "ann is on lines 2 and 4" tusk users add roster.csv
 refused "No such file" hdfs dfs -ls /user/bo
-printf '%s\n' username ann bo >roster.csv
+printf '%s\n' username ann bo Dee >roster.csv
 HADOOP_USER_NAME=cy hdfs dfs -mkdir -p /tmp/hadoop-yarn/staging/bo/.staging
-refused "nobody could write" tusk users add roster.csv --quota 100m
+refused "too small to run a job" tusk users add roster.csv --quota 150m
+refused "/user/ann belongs to $(id -un)" tusk users add roster.csv
+hdfs dfs -chown -R ann /user/ann
+expect_contains "$(tusk users add roster.csv)" "Enrolled: ann, bo, Dee"
+expect_equal "$(hdfs dfs -count -u /user/Dee | awk '{ print $1, $3 }')" "100000 $((5 << 30))"
 tusk users add roster.csv --quota 1g
 expect_equal "$(hdfs dfs -ls /tmp/hadoop-yarn/staging/bo)" "" "what cy has left in bo's staging folder"
 said=$(findings)
 [[ $said != *"of the homes"* && $said != *"no effect"* && $said != *"problem: the "* ]] || fail "$said"
+expect_contains "$said" "homes in the snapshot /.snapshot/open"
 head -c 500 logins/ann.tusk >short.tusk
 refused "cut short" as_student tusk login short.tusk
-as_student tusk login logins/ann.tusk
+said=$(as_student tusk --config "$HADOOP_CONF_DIR" login logins/ann.tusk 2>&1)
+[[ $said != *warning* ]] || fail "$said"
 expect_equal "$(as_student hdfs dfs -cat old)" kept
 expect_contains "$(as_student hdfs dfs -count -q .)" 1073741824
 expect_contains "$(as_student tusk env)" "HADOOP_USER_NAME=ann"
@@ -76,6 +85,10 @@ refused "with sudo on the master" as_student tusk users revoke bo
 refused "has no token" tusk users revoke anne
 tusk users revoke Ann
 expect_contains "$(tusk users add roster.csv)" "Still revoked: ann"
+tusk token issue dee token
+expect_contains "$(tusk users revoke Dee)" "Dee is revoked"
+tusk users renew --all --out renewed
+expect_equal "$(ls renewed)" bo.tusk
 tusk users renew ann --out renewed
 refused revoked as_student tusk login logins/ann.tusk
 as_student tusk login renewed/ann.tusk
@@ -88,6 +101,8 @@ expect_contains "$(tusk users list)" "no valid login file"
 hdfs dfs -chown cy /user/ann
 sed -i 's|</configuration>|<property><name>yarn.app.mapreduce.am.staging-dir</name><value>/user</value></property>&|' \
   "$cluster/conf/mapred-site.xml"
+refused "/user/ann belongs to cy" tusk users add roster.csv
+hdfs dfs -chown ann /user/ann
 tusk users add roster.csv
 expect_equal "$(hdfs dfs -cat /user/ann/old)" kept
 expect_contains "$(hdfs dfs -count -q /user/ann)" 1073741824

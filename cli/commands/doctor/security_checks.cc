@@ -30,6 +30,30 @@ void CheckCertificateEnd(const std::string& path, Findings* findings) {
   findings->Problem("the certificate in " + path + " " + end, "renew it, and restart the daemons");
 }
 
+// The homes in `folder` that every user can enter. Hive's warehouse and the jobs' history are meant for all.
+std::vector<FileEntry> OpenHomes(FileSystem& dfs, const std::string& folder) {
+  std::vector<FileEntry> homes = dfs.ListStatus(folder).value_or(std::vector<FileEntry>());
+  std::erase_if(homes, [](const FileEntry& home) {
+    const bool is_shared = home.path.ends_with("/hive") || home.path.ends_with("/history");
+    return is_shared || (home.status.permission.bits & S_IRWXO) == 0;
+  });
+  return homes;
+}
+
+// A snapshot of a folder above the homes keeps the permissions that they had then.
+void CheckSnapshotsOfHomes(FileSystem& dfs, const std::string& prefix, Findings* findings) {
+  const std::string homes = prefix + "/";
+  for (size_t slash = 0; slash != std::string::npos; slash = homes.find('/', slash + 1)) {
+    const auto snapshots = dfs.ListStatus(homes.substr(0, slash) + "/.snapshot");
+    if (!snapshots.ok()) continue;
+    for (const FileEntry& snapshot : *snapshots) {
+      if (OpenHomes(dfs, snapshot.path + prefix.substr(slash)).empty()) continue;
+      findings->Note("all users can enter homes in the snapshot " + snapshot.path,
+                     "delete it by `hdfs dfs -deleteSnapshot` once you do not need it");
+    }
+  }
+}
+
 }  // namespace
 
 void CheckSecuritySettings(const Configuration& conf, Findings* findings) {
@@ -62,13 +86,12 @@ void CheckSecuritySettings(const Configuration& conf, Findings* findings) {
 void CheckHomes(const Configuration& conf, FileSystem& dfs, Findings* findings) {
   if (!conf.Get(keys::kSecureMode).value_or(false)) return;
   const std::string prefix = conf.Get(keys::kUserHomePrefix).value_or("");
-  std::vector<FileEntry> homes = dfs.ListStatus(prefix).value_or(std::vector<FileEntry>());
-  std::erase_if(homes,
-                [](const FileEntry& home) { return (home.status.permission.bits & S_IRWXO) == 0; });
+  CheckSnapshotsOfHomes(dfs, prefix, findings);
+  const std::vector<FileEntry> homes = OpenHomes(dfs, prefix);
   if (homes.empty()) return;
   findings->Note(fmt::format("all users can enter {} of the homes, such as {}", homes.size(),
                              homes.front().path),
-                 fmt::format("`hdfs dfs -chmod 700 '{}/*'` closes them", prefix));
+                 "`hdfs dfs -chmod 700 HOME` closes one");
 }
 
 }  // namespace tusk::cli

@@ -49,6 +49,8 @@ def _users(parser: ArgumentParser, words: list[str]) -> None:
     if given.action == "add":
         terms = users.Terms(given.out, given.life, given.quota, given.files)
         users.add(cluster, roster.read_names(given.roster, given.column), terms)
+    elif given.action == "renew" and given.all:
+        users.renew_all(cluster, users.Terms(given.out, given.life))
     elif given.action == "renew":
         users.renew(cluster, given.names, users.Terms(given.out, given.life))
     elif given.action == "revoke":
@@ -59,7 +61,7 @@ def _users(parser: ArgumentParser, words: list[str]) -> None:
 
 def _declare_users_actions(parser: ArgumentParser) -> None:
     parser.description = "Manages the users of a secure cluster. It needs the cluster secret: on a master, use sudo."
-    size = _matching(r"[1-9]\d{0,5}[mgtMGT]", "a size such as 500m or 20g")
+    size = _matching(r"[1-9]\d{0,5}[mgtMGT]", "a size such as 800m or 20g")
     life = _matching(r"[1-9]\d{0,3}[smhd]", "a time such as 12h or 90d")
     actions = parser.add_subparsers(dest="action", required=True)
     add = actions.add_parser("add", help="give each new user of a roster a private home, quotas and a login file")
@@ -70,8 +72,10 @@ def _declare_users_actions(parser: ArgumentParser) -> None:
     actions.add_parser("list", help="list the users")
     revoke = actions.add_parser("revoke", help="end a user's logins and jobs")
     renew = actions.add_parser("renew", help="replace a user's login file, or admit a revoked user again")
-    for action in (revoke, renew):
-        action.add_argument("names", metavar="NAME", nargs="+", type=str.lower)
+    revoke.add_argument("names", metavar="NAME", nargs="+")
+    whom = renew.add_mutually_exclusive_group(required=True)
+    whom.add_argument("names", metavar="NAME", nargs="*", default=[])
+    whom.add_argument("--all", action="store_true", help="all enrolled users who are neither revoked nor expired")
     for action in (add, renew):
         action.add_argument("--life", metavar="TIME", type=life, help="how long a login file works; default 200d")
         action.add_argument("--out", metavar="DIR", type=Path, default="logins", help="for the files; default logins")

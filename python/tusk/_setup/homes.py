@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from tusk._setup.cluster import Cluster, CommandError
 
 _UNIT_BITS = {"k": 10, "m": 20, "g": 30, "t": 40}
+_JOB_FILES_BYTES = 128 << 20
 _HOMES = "dfs.user.home.dir.prefix"
 _STAGING = "yarn.app.mapreduce.am.staging-dir"
 _NEW_HISTORY = "mapreduce.jobhistory.intermediate-done-dir"
@@ -28,6 +29,21 @@ def make_shared_folders(cluster: Cluster) -> None:
     _make(cluster, [cluster.setting(_KEPT_HISTORY)], "770")
 
 
+def check_owners(cluster: Cluster, users: Sequence[str]) -> None:
+    """Enrolment must not hand one user's files to another."""
+    existing = sorted(users_with_homes(cluster).intersection(users))
+    if not existing:
+        return
+    homes = _folders(cluster, _HOMES, existing)
+    owners = cluster.run("dfs", "-stat", "%u", *homes).splitlines()
+    for home, user, owner in zip(homes, existing, owners):
+        if owner != user and cluster.run("dfs", "-ls", "-C", home):
+            raise ValueError(
+                f"{home} belongs to {owner} and is not empty: move it away, "
+                f"or hand it over by `hdfs dfs -chown -R {user} {home}`"
+            )
+
+
 def make_private_folders(cluster: Cluster, users: Sequence[str]) -> None:
     """A home that exists keeps its files."""
     homes = _folders(cluster, _HOMES, users)
@@ -45,7 +61,7 @@ def make_private_folders(cluster: Cluster, users: Sequence[str]) -> None:
 
 def set_quotas(cluster: Cluster, users: Sequence[str], space: str | None, names: int | None) -> None:
     """Limits each home, and each staging folder again. None leaves that quota as it is."""
-    folders = [*_folders(cluster, _HOMES, users), *_folders(cluster, _STAGING, users)]
+    folders = _limited_folders(cluster, users)
     if space is not None:
         cluster.run("dfsadmin", "-setSpaceQuota", space, *folders)
     if names is not None:
@@ -53,12 +69,11 @@ def set_quotas(cluster: Cluster, users: Sequence[str], space: str | None, names:
 
 
 def check_space_quota(cluster: Cluster, quota: str) -> None:
-    """A file that is being written counts a whole block for each replica."""
-    least = _bytes(cluster.setting("dfs.blocksize")) * int(cluster.setting("dfs.replication"))
-    if _bytes(quota) <= least:
-        raise ValueError(
-            f"with a quota of {quota} nobody could write: give well over {least >> 20}m, a block's replicas"
-        )
+    """A file that is being written counts a whole block for each replica, and a job's programs count too."""
+    replica_bytes = _bytes(cluster.setting("dfs.blocksize")) + _JOB_FILES_BYTES
+    least = replica_bytes * int(cluster.setting("dfs.replication"))
+    if _bytes(quota) < least:
+        raise ValueError(f"a quota of {quota} is too small to run a job: give at least {least >> 20}m")
 
 
 def users_with_homes(cluster: Cluster) -> set[str]:
@@ -71,11 +86,17 @@ def users_with_homes(cluster: Cluster) -> set[str]:
     return {path.rpartition("/")[2] for path in paths}
 
 
-def without_quota(cluster: Cluster, users: Sequence[str]) -> list[str]:
-    """Returns those whose home has no quota yet."""
-    homes = _folders(cluster, _HOMES, users)
-    counts = [line.split() for line in cluster.run("dfs", "-count", "-u", *homes).splitlines()]
-    return [user for user, (names, _, space, *_) in zip(users, counts) if names == space == "none"]
+def set_missing_quotas(cluster: Cluster, users: Sequence[str], space: str, names: int) -> None:
+    """Sets each of the two quotas on those homes and staging folders that lack it."""
+    folders = _limited_folders(cluster, users)
+    counts = [line.split() for line in cluster.run("dfs", "-count", "-u", *folders).splitlines()]
+    for column, command, quota in ((0, "-setQuota", str(names)), (2, "-setSpaceQuota", space)):
+        if unlimited := [folder for folder, count in zip(folders, counts) if count[column] == "none"]:
+            cluster.run("dfsadmin", command, quota, *unlimited)
+
+
+def _limited_folders(cluster: Cluster, users: Sequence[str]) -> list[str]:
+    return [*_folders(cluster, _HOMES, users), *_folders(cluster, _STAGING, users)]
 
 
 def _bytes(size: str) -> int:

@@ -17,7 +17,7 @@ _WORKBOOK_SIGNATURES = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")
 _USER_NAME = re.compile(r"[a-z0-9][a-z0-9._-]{0,31}")
 _USER_NAME_RULE = "use up to 32 of a-z, 0-9, dot, dash and underscore, with a letter or digit first"
 # Administrators' usual accounts, and the names of shared folders beside the users' own.
-_RESERVED = frozenset("dr.who hadoop hdfs history hive mapred nobody root supergroup tusk tusk-job yarn".split())
+RESERVED = frozenset("dr.who hadoop hdfs history hive mapred nobody root supergroup tusk tusk-job yarn".split())
 _SUMMARY_ROWS = ("total", "subtotal")
 _SHOWN_CHARACTERS = 40
 
@@ -38,7 +38,7 @@ def read_names(path: Path, column: str | None = None) -> list[str]:
 def check_name(name: str) -> None:
     if not _USER_NAME.fullmatch(name):
         raise ValueError(f"{name[:_SHOWN_CHARACTERS]!r} cannot be a user name: {_USER_NAME_RULE}")
-    if name in _RESERVED:
+    if name in RESERVED:
         raise ValueError(f"the name {name} is reserved: choose another")
 
 

@@ -44,22 +44,26 @@ class _Token(NamedTuple):
 
 def add(cluster: Cluster, names: Sequence[str], terms: Terms) -> None:
     """The token comes last, so the next run completes a user whom this one has left unfinished."""
+    with_homes = homes.users_with_homes(cluster)
+    names = [_spelling_among(with_homes, name) or name for name in names]
     _check_no_administrator(cluster, names)
     if terms.space_quota:
         homes.check_space_quota(cluster, terms.space_quota)
     revoked = _revoked(cluster).intersection(names)
-    enrolled = {token.user for token in _login_tokens(cluster)}.intersection(names)
+    enrolled = _with_logins(cluster).intersection(names)
     new = [name for name in names if name not in revoked | enrolled]
     if new:
+        homes.check_owners(cluster, new)
         _make_output_folder(terms.folder)
         homes.make_shared_folders(cluster)
         homes.make_private_folders(cluster, new)
-        if unlimited := homes.without_quota(cluster, new):
-            homes.set_quotas(cluster, unlimited, DEFAULT_SPACE_QUOTA, DEFAULT_NAME_QUOTA)
+        homes.set_missing_quotas(cluster, new, DEFAULT_SPACE_QUOTA, DEFAULT_NAME_QUOTA)
         homes.set_quotas(cluster, new, terms.space_quota, terms.name_quota)
         _write_login_files(cluster, new, terms)
         print(f"Enrolled: {', '.join(new)}")
         print(f"Give each of them their own file from {terms.folder}, for `tusk login FILE`. It is their password.")
+    if kept := sorted(with_homes.intersection(new)):
+        print(f"These homes keep their files, and are now closed to all others: {', '.join(kept)}")
     if enrolled:
         homes.set_quotas(cluster, sorted(enrolled), terms.space_quota, terms.name_quota)
         changed = ", who get these quotas" if terms.space_quota or terms.name_quota else ""
@@ -70,8 +74,8 @@ def add(cluster: Cluster, names: Sequence[str], terms: Terms) -> None:
 
 def renew(cluster: Cluster, names: Sequence[str], terms: Terms) -> None:
     for name in names:
-        roster.check_name(name)
-    _check_known(cluster, names)
+        roster.check_name(name.lower())
+    names = _known_names(cluster, names)
     _make_output_folder(terms.folder)
     for name in names:
         cluster.run("token", "revoke", name)  # Whoever has found the old file may also hold a job's token.
@@ -79,19 +83,31 @@ def renew(cluster: Cluster, names: Sequence[str], terms: Terms) -> None:
         print(f"{terms.folder / name}.tusk is the new login file. Earlier ones have stopped working.")
 
 
+def renew_all(cluster: Cluster, terms: Terms) -> None:
+    """Revoked users have no login, so they stay revoked."""
+    renew(cluster, sorted(_with_logins(cluster) & _with_personal_homes(cluster)), terms)
+
+
 def revoke(cluster: Cluster, names: Sequence[str]) -> None:
-    _check_known(cluster, names)
-    for name in names:
+    for name in _known_names(cluster, names):
         cluster.run("token", "revoke", name)
         print(f"{name} is revoked: all logins and jobs end within a minute. The files stay.")
 
 
 def print_list(cluster: Cluster) -> None:
-    states = dict.fromkeys(homes.users_with_homes(cluster) - {cluster.user}, "has a home, but no valid login file")
+    states = dict.fromkeys(_with_personal_homes(cluster), "has a home, but no valid login file")
     states.update({token.user: f"until {token.expiry}" for token in _login_tokens(cluster)})
     states.update(dict.fromkeys(_revoked(cluster), "revoked"))
     for name, state in sorted(states.items()):
         print(f"{name:32} {state}")
+
+
+def _with_logins(cluster: Cluster) -> set[str]:
+    return {token.user for token in _login_tokens(cluster)}
+
+
+def _with_personal_homes(cluster: Cluster) -> set[str]:
+    return homes.users_with_homes(cluster) - roster.RESERVED - {cluster.user}
 
 
 def _tokens(cluster: Cluster) -> list[_Token]:
@@ -107,12 +123,24 @@ def _revoked(cluster: Cluster) -> set[str]:
     return set(cluster.run("token", "revoked").splitlines())
 
 
-def _check_known(cluster: Cluster, names: Sequence[str]) -> None:
-    """A mistyped name must not pass for a success."""
+def _spelling_among(known: set[str], name: str) -> str | None:
+    """Names are case-sensitive, and those from before secure mode may have capital letters."""
+    spellings = sorted(other for other in known if other.lower() == name.lower())
+    if len(spellings) > 1:
+        raise ValueError(f"{name} could be {' or '.join(spellings)}: rename the home of one of them")
+    return spellings[0] if spellings else None
+
+
+def _known_names(cluster: Cluster, names: Sequence[str]) -> list[str]:
+    """Returns the names as the cluster spells them. A mistyped one must not pass for a success."""
     known = {token.user for token in _tokens(cluster)} | _revoked(cluster) | homes.users_with_homes(cluster)
+    found = []
     for name in names:
-        if name not in known:
+        spelling = name if name in known else _spelling_among(known, name)
+        if spelling is None:
             raise ValueError(f"{name!r} has no token and no home: see `tusk users list`")
+        found.append(spelling)
+    return found
 
 
 def _check_no_administrator(cluster: Cluster, names: Sequence[str]) -> None:
