@@ -34,6 +34,14 @@ class CatalogTest(unittest.TestCase):
             writer.saveAsTable("days", path=f"file://{self.folder}/days", partitionOverwriteMode="dynamic")
         self.assertEqual(self.rows("TABLE days"), [(0, "mon"), (2, "tue")])
 
+    def test_altering_a_table_does_not_change_who_sees_it(self):
+        self.rows("CREATE TABLE seen (a INT) USING parquet")
+        definition = self.folder / "w/_catalog/default/seen.json"
+        for mode in (0o600, 0o644):
+            definition.chmod(mode)
+            self.rows(f"ALTER TABLE seen ADD COLUMNS (b{mode} INT)")
+            self.assertEqual(definition.stat().st_mode & 0o777, mode)
+
     def test_a_relative_path_does_not_empty_a_folder_of_other_files(self):
         self.overwriting("SELECT 1 n").parquet("precious")
         with self.assertRaisesRegex(Exception, "holds other files"):

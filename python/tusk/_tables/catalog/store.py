@@ -97,6 +97,13 @@ def as_statement_failure() -> Iterator[None]:
         raise error("SparkException", "", f"The file system has refused the statement: {why}.") from None
 
 
+def _keep_permission(old: str, new: str) -> None:
+    """Altering one's table under another umask must neither hide it from other users nor show it to them."""
+    before = file_systems.status(old)
+    if before and before.owner == file_systems.user(new):
+        file_systems.set_permission(new, before.permission)
+
+
 class Store:
     """Names are in lower case. Adding what exists is a FileExistsError."""
 
@@ -249,11 +256,14 @@ class Store:
             check_name(name)
         folder = self._uri(*names[:-1])
         draft = f"{folder}/{staging.new_name()}"
+        target = self._uri(*names) + ".json"
         kept = {key: value for key, value in fields.items() if key not in ("name", "database")}
         self._make_folders(names[:-1])
         try:
             file_systems.write_bytes(draft, json.dumps({"version": VERSION, **kept}).encode() + b"\n")
-            yield commits.Definition(draft, self._uri(*names) + ".json", replace)
+            if replace:
+                _keep_permission(target, draft)
+            yield commits.Definition(draft, target, replace)
         finally:
             with contextlib.suppress(OSError):
                 file_systems.delete(draft)
