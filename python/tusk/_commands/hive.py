@@ -15,6 +15,10 @@ from tusk._installation import home
 
 _SHARED_WAREHOUSE = "/user/hive/warehouse"
 _PRIVATE_WAREHOUSE = "hive-warehouse"  # In the home.
+_TWO_WAREHOUSES = (
+    f"warning: using the tables of {_PRIVATE_WAREHOUSE} in your home, not those of {_SHARED_WAREHOUSE}: "
+    "choose with --hiveconf hive.metastore.warehouse.dir=DIR"
+)
 _NOTICE = "This is not Apache Hive: Tusk runs HiveQL on its own SQL engine. Its manual's hive.md lists the differences."
 
 
@@ -71,12 +75,14 @@ def _check_paths_are_unambiguous(context: Any) -> None:
 
 def _default_warehouse(context: Any) -> str:
     """On a secure cluster tables are private, but nobody loses sight of the warehouse that they have used so far."""
-    if context._hadoop.get("tusk.security.enabled", "").strip().lower() != "true":
-        return _SHARED_WAREHOUSE
     dfs = FileSystem(context)
-    if dfs.exists(_PRIVATE_WAREHOUSE) or not dfs.exists(_SHARED_WAREHOUSE):
+    has_shared = dfs.exists(_SHARED_WAREHOUSE)
+    if dfs.exists(_PRIVATE_WAREHOUSE):
+        if has_shared:
+            print(_TWO_WAREHOUSES, file=sys.stderr)
         return _PRIVATE_WAREHOUSE
-    return _SHARED_WAREHOUSE
+    is_secure = context._hadoop.get("tusk.security.enabled", "").strip().lower() == "true"
+    return _PRIVATE_WAREHOUSE if is_secure and not has_shared else _SHARED_WAREHOUSE
 
 
 def _start_session(warehouse: str | None) -> Any:
