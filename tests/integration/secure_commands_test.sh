@@ -65,9 +65,10 @@ refused "No such file" hdfs dfs -ls /user/bo
 printf '%s\n' username ann bo Dee >roster.csv
 HADOOP_USER_NAME=cy hdfs dfs -mkdir -p /tmp/hadoop-yarn/staging/bo/.staging
 refused "too small to run a job" tusk users add roster.csv --quota 150m
+refused "too few to run a job" tusk users add roster.csv --files 1
 refused "/user/ann belongs to $(id -un)" tusk users add roster.csv
 hdfs dfs -chown -R ann /user/ann
-expect_contains "$(tusk users add roster.csv)" "Enrolled: ann, bo, Dee"
+expect_contains "$(tusk users add roster.csv --life 2h)" "Enrolled: ann, bo, Dee"
 expect_equal "$(hdfs dfs -count -u /user/Dee | awk '{ print $1, $3 }')" "100000 $((5 << 30))"
 tusk users add roster.csv --quota 1g
 expect_equal "$(hdfs dfs -ls /tmp/hadoop-yarn/staging/bo)" "" "what cy has left in bo's staging folder"
@@ -89,6 +90,9 @@ tusk token issue dee token
 expect_contains "$(tusk users revoke Dee)" "Dee is revoked"
 tusk users renew --all --out renewed
 expect_equal "$(ls renewed)" bo.tusk
+expiry=$(tusk token list bo | awk 'NR == 2 { print $4, $5 }')
+hours_left=$((($(date -d "$expiry" +%s) - $(date +%s) + 1800) / 3600))
+expect_equal "$hours_left" 2 "hours that the renewed login lasts"
 tusk users renew ann --out renewed
 refused revoked as_student tusk login logins/ann.tusk
 as_student tusk login renewed/ann.tusk

@@ -10,7 +10,7 @@ fi
 
 cd "$scratch" || exit
 if [ "${1:-}" = inside ]; then
-  printf '%s::/:/bin/sh\n' root:x:0:0 carol:x:64001:64001 tusk-job:x:64002:64002 >passwd
+  printf '%s::/:/bin/sh\n' root:x:0:0 carol:x:64001:64001 tusk-job:x:64002:64002 Zed.X:x:64004:64004 >passwd
   chmod a+rX . passwd
   mount --bind passwd /etc/passwd
 fi
@@ -74,6 +74,12 @@ refused "the user carol was revoked" as 64001 hdfs dfs -ls /
 audited "allowed=false.ugi=carol.*cmd=unixLogin"
 tusk token issue carol carol.token
 as 64001 hdfs dfs -ls /
+
+printf '%s\n' username zed.x >roster.csv
+tusk users add roster.csv
+as 64004 hdfs dfs -touchz /user/Zed.X/mine
+tusk users revoke zed.x
+refused "the user Zed.X was revoked" as 64004 hdfs dfs -ls /
 
 # Callers that never read hold up nobody, and an id without a name gets no token.
 address=$(conf_value "dfs.namenode.rpc-address.*$first")

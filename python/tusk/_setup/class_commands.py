@@ -61,7 +61,7 @@ def _users(parser: ArgumentParser, words: list[str]) -> None:
 
 def _declare_users_actions(parser: ArgumentParser) -> None:
     parser.description = "Manages the users of a secure cluster. It needs the cluster secret: on a master, use sudo."
-    size = _matching(r"[1-9]\d{0,5}[mgtMGT]", "a size such as 800m or 20g")
+    size = _matching(r"[1-9]\d{0,5}[mgtMGT]", "a size such as 1500m or 20g")
     life = _matching(r"[1-9]\d{0,3}[smhd]", "a time such as 12h or 90d")
     actions = parser.add_subparsers(dest="action", required=True)
     add = actions.add_parser("add", help="give each new user of a roster a private home, quotas and a login file")
@@ -75,7 +75,7 @@ def _declare_users_actions(parser: ArgumentParser) -> None:
     revoke.add_argument("names", metavar="NAME", nargs="+")
     whom = renew.add_mutually_exclusive_group(required=True)
     whom.add_argument("names", metavar="NAME", nargs="*", default=[])
-    whom.add_argument("--all", action="store_true", help="all enrolled users who are neither revoked nor expired")
+    whom.add_argument("--all", action="store_true", help="all users with a login; each keeps its expiry by default")
     for action in (add, renew):
         action.add_argument("--life", metavar="TIME", type=life, help="how long a login file works; default 200d")
         action.add_argument("--out", metavar="DIR", type=Path, default="logins", help="for the files; default logins")

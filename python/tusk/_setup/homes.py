@@ -9,6 +9,7 @@ from tusk._setup.cluster import Cluster, CommandError
 
 _UNIT_BITS = {"k": 10, "m": 20, "g": 30, "t": 40}
 _JOB_FILES_BYTES = 128 << 20
+_JOBS_OPEN_FILES = 2  # In its staging folder.
 _HOMES = "dfs.user.home.dir.prefix"
 _STAGING = "yarn.app.mapreduce.am.staging-dir"
 _NEW_HISTORY = "mapreduce.jobhistory.intermediate-done-dir"
@@ -70,10 +71,14 @@ def set_quotas(cluster: Cluster, users: Sequence[str], space: str | None, names:
 
 def check_space_quota(cluster: Cluster, quota: str) -> None:
     """A file that is being written counts a whole block for each replica, and a job's programs count too."""
-    replica_bytes = _bytes(cluster.setting("dfs.blocksize")) + _JOB_FILES_BYTES
-    least = replica_bytes * int(cluster.setting("dfs.replication"))
+    block_bytes = _bytes(cluster.setting("dfs.blocksize"))
+    replication = int(cluster.setting("dfs.replication"))
+    least = (_JOBS_OPEN_FILES * block_bytes + _JOB_FILES_BYTES) * replication
     if _bytes(quota) < least:
-        raise ValueError(f"a quota of {quota} is too small to run a job: give at least {least >> 20}m")
+        raise ValueError(
+            f"a quota of {quota} is too small to run a job: give at least {least >> 20}m, "
+            f"and {block_bytes * replication >> 20}m for each task that writes at the same time"
+        )
 
 
 def users_with_homes(cluster: Cluster) -> set[str]:

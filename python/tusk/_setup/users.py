@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import os
+import pwd
 import re
 import tempfile
+import time
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import NamedTuple
 
@@ -17,6 +19,7 @@ from tusk.conf import SECRET_NAME
 
 DEFAULT_SPACE_QUOTA = "20g"
 DEFAULT_NAME_QUOTA = 100_000
+_LEAST_NAME_QUOTA = 100
 
 # These name files or accounts of the daemons' machines.
 _DAEMONS_KEYS = re.compile(
@@ -39,18 +42,26 @@ class _Token(NamedTuple):
     number: str
     user: str
     purpose: str
-    expiry: str
+    expiry_date: str
+    expiry_time: str
+
+    def seconds_left(self) -> int:
+        expiry = time.strptime(f"{self.expiry_date} {self.expiry_time}", "%Y-%m-%d %H:%M:%S")
+        return max(1, round(time.mktime(expiry) - time.time()))
 
 
 def add(cluster: Cluster, names: Sequence[str], terms: Terms) -> None:
     """The token comes last, so the next run completes a user whom this one has left unfinished."""
     with_homes = homes.users_with_homes(cluster)
-    names = [_spelling_among(with_homes, name) or name for name in names]
+    existing = with_homes | _unix_logins(cluster)
+    names = [_spelling_among(existing, name) or name for name in names]
     _check_no_administrator(cluster, names)
     if terms.space_quota:
         homes.check_space_quota(cluster, terms.space_quota)
+    if terms.name_quota and terms.name_quota < _LEAST_NAME_QUOTA:
+        raise ValueError(f"--files {terms.name_quota} is too few to run a job: give at least {_LEAST_NAME_QUOTA}")
     revoked = _revoked(cluster).intersection(names)
-    enrolled = _with_logins(cluster).intersection(names)
+    enrolled = {token.user for token in _login_tokens(cluster)}.intersection(names)
     new = [name for name in names if name not in revoked | enrolled]
     if new:
         homes.check_owners(cluster, new)
@@ -76,16 +87,17 @@ def renew(cluster: Cluster, names: Sequence[str], terms: Terms) -> None:
     for name in names:
         roster.check_name(name.lower())
     names = _known_names(cluster, names)
-    _make_output_folder(terms.folder)
     for name in names:
-        cluster.run("token", "revoke", name)  # Whoever has found the old file may also hold a job's token.
-        _write_login_files(cluster, [name], terms)
-        print(f"{terms.folder / name}.tusk is the new login file. Earlier ones have stopped working.")
+        _replace_login(cluster, name, terms)
 
 
 def renew_all(cluster: Cluster, terms: Terms) -> None:
-    """Revoked users have no login, so they stay revoked."""
-    renew(cluster, sorted(_with_logins(cluster) & _with_personal_homes(cluster)), terms)
+    """Without a new life, a login ends when the user's last token would have. Revoked users stay revoked."""
+    tokens = sorted(_login_tokens(cluster), key=_Token.seconds_left)
+    last_tokens = {token.user: token for token in tokens}
+    for name in sorted(last_tokens.keys() & _with_personal_homes(cluster)):
+        life = terms.life or f"{last_tokens[name].seconds_left()}s"
+        _replace_login(cluster, name, replace(terms, life=life))
 
 
 def revoke(cluster: Cluster, names: Sequence[str]) -> None:
@@ -96,14 +108,17 @@ def revoke(cluster: Cluster, names: Sequence[str]) -> None:
 
 def print_list(cluster: Cluster) -> None:
     states = dict.fromkeys(_with_personal_homes(cluster), "has a home, but no valid login file")
-    states.update({token.user: f"until {token.expiry}" for token in _login_tokens(cluster)})
+    states.update({token.user: f"until {token.expiry_date}" for token in _login_tokens(cluster)})
     states.update(dict.fromkeys(_revoked(cluster), "revoked"))
     for name, state in sorted(states.items()):
         print(f"{name:32} {state}")
 
 
-def _with_logins(cluster: Cluster) -> set[str]:
-    return {token.user for token in _login_tokens(cluster)}
+def _replace_login(cluster: Cluster, name: str, terms: Terms) -> None:
+    _make_output_folder(terms.folder)
+    cluster.run("token", "revoke", name)  # Whoever has found the old file may also hold a job's token.
+    _write_login_files(cluster, [name], terms)
+    print(f"{terms.folder / name}.tusk is the new login file. All earlier tokens of {name} have stopped working.")
 
 
 def _with_personal_homes(cluster: Cluster) -> set[str]:
@@ -119,6 +134,13 @@ def _login_tokens(cluster: Cluster) -> list[_Token]:
     return [token for token in _tokens(cluster) if token.purpose == "user"]
 
 
+def _unix_logins(cluster: Cluster) -> set[str]:
+    """Returns this machine's accounts, if they log in under their own names."""
+    if not cluster.is_on("tusk.security.unix-login"):
+        return set()
+    return {account.pw_name for account in pwd.getpwall()}
+
+
 def _revoked(cluster: Cluster) -> set[str]:
     return set(cluster.run("token", "revoked").splitlines())
 
@@ -127,13 +149,14 @@ def _spelling_among(known: set[str], name: str) -> str | None:
     """Names are case-sensitive, and those from before secure mode may have capital letters."""
     spellings = sorted(other for other in known if other.lower() == name.lower())
     if len(spellings) > 1:
-        raise ValueError(f"{name} could be {' or '.join(spellings)}: rename the home of one of them")
+        raise ValueError(f"{name} could be {' or '.join(spellings)}: rename the home or the account of one")
     return spellings[0] if spellings else None
 
 
 def _known_names(cluster: Cluster, names: Sequence[str]) -> list[str]:
     """Returns the names as the cluster spells them. A mistyped one must not pass for a success."""
     known = {token.user for token in _tokens(cluster)} | _revoked(cluster) | homes.users_with_homes(cluster)
+    known |= _unix_logins(cluster)
     found = []
     for name in names:
         spelling = name if name in known else _spelling_among(known, name)
