@@ -29,5 +29,8 @@ target_link_libraries(libhdfs_hadoop_name PRIVATE -Wl,--no-as-needed libhdfs -Wl
 # LD_LIBRARY_PATH can name lib/native without misleading a real Java.
 add_library(libhdfs_no_jvm MODULE ${empty})
 set_target_properties(libhdfs_no_jvm PROPERTIES OUTPUT_NAME jvm LIBRARY_OUTPUT_DIRECTORY ${CMAKE_LIBRARY_OUTPUT_DIRECTORY}/no-jvm)
+# Python loads it, and lacks a sanitizer's runtime.
+target_compile_options(libhdfs_no_jvm PRIVATE -fno-sanitize=all)
+target_link_options(libhdfs_no_jvm PRIVATE -fno-sanitize=all)
 
 tusk_integration_needs(libhdfs libhdfs_hadoop_name libhdfs_no_jvm)
