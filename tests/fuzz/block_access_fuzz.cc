@@ -29,7 +29,6 @@ std::pair<Socket, Socket> Receiving(std::string_view bytes) {
 
 std::string MessageOfferingAes(std::string_view payload) {
   std::string body;
-  AppendProtoField(&body, 1, int64_t{0});
   AppendProtoField(&body, 2, payload);
   AppendProtoField(&body, 4, "\x08\x02");
   std::string message;
