@@ -32,7 +32,7 @@ tusk cluster stop
 expect_contains "$(tusk cluster start --secure)" "Secure: "
 expect_contains "$(tusk cluster start)" "Secure: "
 said=$(findings -D dfs.permissions.enabled=false -D tusk.security.trust-all-users=true)
-for open in "not encrypted" "2 of the homes" "permissions are off" "all users are trusted"; do
+for open in "not encrypted" "2 of the homes, such as /user/Dee" "permissions are off" "all users are trusted"; do
   expect_contains "$said" "$open"
 done
 tusk token issue cy token --life 1h
@@ -88,7 +88,10 @@ tusk users revoke Ann
 expect_contains "$(tusk users add roster.csv)" "Still revoked: ann"
 tusk token issue dee token
 expect_contains "$(tusk users revoke Dee)" "Dee is revoked"
-tusk users renew --all --out renewed
+refused "has no token" tusk users renew daemon
+mkdir -p blocked/bo.tusk
+refused "bo has no working login now" tusk users renew --all --out blocked
+expect_contains "$(tusk users renew --all --out renewed)" "Still revoked: Dee, ann"
 expect_equal "$(ls renewed)" bo.tusk
 expiry=$(tusk token list bo | awk 'NR == 2 { print $4, $5 }')
 hours_left=$((($(date -d "$expiry" +%s) - $(date +%s) + 1800) / 3600))
@@ -107,7 +110,11 @@ sed -i 's|</configuration>|<property><name>yarn.app.mapreduce.am.staging-dir</na
   "$cluster/conf/mapred-site.xml"
 refused "/user/ann belongs to cy" tusk users add roster.csv
 hdfs dfs -chown ann /user/ann
+echo eve >>roster.csv
+hdfs dfs -mkdir /user/eve
+hdfs dfs -chown cy /user/eve
 tusk users add roster.csv
+expect_equal "$(hdfs dfs -stat '%n %u' '/user/eve*')" "eve eve"
 expect_equal "$(hdfs dfs -cat /user/ann/old)" kept
 expect_contains "$(hdfs dfs -count -q /user/ann)" 1073741824
 expect_equal "$(hdfs dfs -stat %a /user)" 755

@@ -31,13 +31,12 @@ def make_shared_folders(cluster: Cluster) -> None:
 
 
 def check_owners(cluster: Cluster, users: Sequence[str]) -> None:
-    """Enrolment must not hand one user's files to another."""
-    existing = sorted(users_with_homes(cluster).intersection(users))
-    if not existing:
+    """Enrolment must not hand one user's files to another. Each of `users` has a home."""
+    if not users:
         return
-    homes = _folders(cluster, _HOMES, existing)
+    homes = _folders(cluster, _HOMES, users)
     owners = cluster.run("dfs", "-stat", "%u", *homes).splitlines()
-    for home, user, owner in zip(homes, existing, owners):
+    for home, user, owner in zip(homes, users, owners):
         if owner != user and cluster.run("dfs", "-ls", "-C", home):
             raise ValueError(
                 f"{home} belongs to {owner} and is not empty: move it away, "

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import pwd
 import re
+import sys
 import tempfile
 import time
 from collections.abc import Sequence
@@ -63,8 +64,9 @@ def add(cluster: Cluster, names: Sequence[str], terms: Terms) -> None:
     revoked = _revoked(cluster).intersection(names)
     enrolled = {token.user for token in _login_tokens(cluster)}.intersection(names)
     new = [name for name in names if name not in revoked | enrolled]
+    kept = sorted(with_homes.intersection(new))
     if new:
-        homes.check_owners(cluster, new)
+        homes.check_owners(cluster, kept)
         _make_output_folder(terms.folder)
         homes.make_shared_folders(cluster)
         homes.make_private_folders(cluster, new)
@@ -73,21 +75,19 @@ def add(cluster: Cluster, names: Sequence[str], terms: Terms) -> None:
         _write_login_files(cluster, new, terms)
         print(f"Enrolled: {', '.join(new)}")
         print(f"Give each of them their own file from {terms.folder}, for `tusk login FILE`. It is their password.")
-    if kept := sorted(with_homes.intersection(new)):
+    if kept:
         print(f"These homes keep their files, and are now closed to all others: {', '.join(kept)}")
     if enrolled:
         homes.set_quotas(cluster, sorted(enrolled), terms.space_quota, terms.name_quota)
         changed = ", who get these quotas" if terms.space_quota or terms.name_quota else ""
         print(f"Enrolled earlier: {len(enrolled)}{changed}. `tusk users renew NAME` replaces a lost file.")
-    if revoked:
-        print(f"Still revoked: {', '.join(sorted(revoked))}. `tusk users renew NAME` admits one again.")
+    _print_revoked(revoked)
 
 
 def renew(cluster: Cluster, names: Sequence[str], terms: Terms) -> None:
     for name in names:
         roster.check_name(name.lower())
-    names = _known_names(cluster, names)
-    for name in names:
+    for name in _spellings(_known_users(cluster), names):
         _replace_login(cluster, name, terms)
 
 
@@ -98,10 +98,12 @@ def renew_all(cluster: Cluster, terms: Terms) -> None:
     for name in sorted(last_tokens.keys() & _with_personal_homes(cluster)):
         life = terms.life or f"{last_tokens[name].seconds_left()}s"
         _replace_login(cluster, name, replace(terms, life=life))
+    _print_revoked(_revoked(cluster))
 
 
 def revoke(cluster: Cluster, names: Sequence[str]) -> None:
-    for name in _known_names(cluster, names):
+    known = _known_users(cluster) | _unix_logins(cluster)
+    for name in _spellings(known, names):
         cluster.run("token", "revoke", name)
         print(f"{name} is revoked: all logins and jobs end within a minute. The files stay.")
 
@@ -114,10 +116,19 @@ def print_list(cluster: Cluster) -> None:
         print(f"{name:32} {state}")
 
 
+def _print_revoked(names: set[str]) -> None:
+    if names:
+        print(f"Still revoked: {', '.join(sorted(names))}. `tusk users renew NAME` admits one again.")
+
+
 def _replace_login(cluster: Cluster, name: str, terms: Terms) -> None:
     _make_output_folder(terms.folder)
     cluster.run("token", "revoke", name)  # Whoever has found the old file may also hold a job's token.
-    _write_login_files(cluster, [name], terms)
+    try:
+        _write_login_files(cluster, [name], terms)
+    except (OSError, KeyboardInterrupt):
+        print(f"{name} has no working login now: run `tusk users renew {name}`.", file=sys.stderr)
+        raise
     print(f"{terms.folder / name}.tusk is the new login file. All earlier tokens of {name} have stopped working.")
 
 
@@ -153,10 +164,12 @@ def _spelling_among(known: set[str], name: str) -> str | None:
     return spellings[0] if spellings else None
 
 
-def _known_names(cluster: Cluster, names: Sequence[str]) -> list[str]:
+def _known_users(cluster: Cluster) -> set[str]:
+    return {token.user for token in _tokens(cluster)} | _revoked(cluster) | homes.users_with_homes(cluster)
+
+
+def _spellings(known: set[str], names: Sequence[str]) -> list[str]:
     """Returns the names as the cluster spells them. A mistyped one must not pass for a success."""
-    known = {token.user for token in _tokens(cluster)} | _revoked(cluster) | homes.users_with_homes(cluster)
-    known |= _unix_logins(cluster)
     found = []
     for name in names:
         spelling = name if name in known else _spelling_among(known, name)
