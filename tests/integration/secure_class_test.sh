@@ -85,9 +85,11 @@ as_root node1 'tusk users revoke bo; tusk setup master'
 refused revoked as_student bo 'hdfs dfs -ls'
 eventually 60 as_student ann 'hdfs dfs -cat text'
 
-echo "a certificate that is missing stops no daemon"
+echo "a certificate that is missing, or that only root can read, stops no daemon"
 missing='<property><name>tusk.tls.certificate.file</name><value>/srv/missing.pem</value></property>'
 as_root node1 "sed -i 's,</configuration>,$missing&,' /etc/tusk/core-site.xml"
 refused "/srv/missing.pem is missing" as_root node1 'tusk setup master --encrypt'
+as_root node1 'umask 077; echo certificate >/srv/missing.pem'
+refused "or unreadable" as_root node1 'tusk setup master --encrypt'
 as_student ann 'hdfs dfs -cat text'
 at_finish=("${at_finish[@]:1}")

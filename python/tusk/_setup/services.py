@@ -55,9 +55,10 @@ def install_helper() -> Path:
     return isolation.HELPER
 
 
-def run_as_daemons(*words: str) -> None:
+def run_as_daemons(*words: str, check: bool = True) -> str:
+    """Returns the output of `tusk WORDS`."""
     uid, gid = account_ids()
-    subprocess.run(
+    done = subprocess.run(
         [cluster.program(), "--config", CONFIGURATION, *words],
         env={"HOME": str(STATE), "PATH": units.search_path(_programs())},
         cwd="/",
@@ -65,9 +66,11 @@ def run_as_daemons(*words: str) -> None:
         group=gid,
         extra_groups=os.getgrouplist(ACCOUNT, gid),
         stdin=subprocess.DEVNULL,
-        stdout=subprocess.DEVNULL,
-        check=True,
+        stdout=subprocess.PIPE,
+        errors="replace",
+        check=check,
     )
+    return done.stdout
 
 
 def restart(daemons: Sequence[str], role: str) -> None:
@@ -85,8 +88,7 @@ def restart(daemons: Sequence[str], role: str) -> None:
 
 def _check_tls_files(daemon: str) -> None:
     """Keeps a restart from stopping daemons that could not start again."""
-    doctor = [cluster.program(), "--config", str(CONFIGURATION), "doctor", daemon]
-    report = subprocess.run(doctor, capture_output=True, errors="replace").stdout
+    report = run_as_daemons("doctor", daemon, check=False)
     if problem := re.search(r"^problem: (tusk\.tls\..*)", report, re.MULTILINE):
         raise ValueError(problem[1])
 
