@@ -50,6 +50,8 @@ expect_equal "$(HADOOP_USER_NAME=bob "${hive[@]}")" bob
 tusk dfs -test -d /user/hive/warehouse/t
 expect_equal "$(as_alice "${hive[@]}" 2>warning)" alice
 expect_contains "$(cat warning)" "not those of /user/hive/warehouse"
+tusk dfs -chmod 700 /user/hive
+expect_equal "$(as_alice "${hive[@]}")" alice
 
 echo "== a token is revoked during a session"
 expect_failure as_alice "${locally[@]}" "$program" alice rdds tables revocation

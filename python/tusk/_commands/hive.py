@@ -12,6 +12,8 @@ from tusk._commands.options import Parser
 from tusk._commands.sql import read_script
 from tusk._driver.hadoop_files import FileSystem
 from tusk._installation import home
+from tusk._tables.files.dfs_settings import SECURE_MODE_KEY
+from tusk.errors import SparkException
 
 _SHARED_WAREHOUSE = "/user/hive/warehouse"
 _PRIVATE_WAREHOUSE = "hive-warehouse"  # In the home.
@@ -73,15 +75,25 @@ def _check_paths_are_unambiguous(context: Any) -> None:
         )
 
 
+def _sees_shared_warehouse(dfs: FileSystem) -> bool:
+    try:
+        return dfs.exists(_SHARED_WAREHOUSE)
+    except SparkException as error:
+        # Without a private warehouse, the user's tables may be in the closed one.
+        if "Permission denied" in str(error) and dfs.exists(_PRIVATE_WAREHOUSE):
+            return False
+        raise
+
+
 def _default_warehouse(context: Any) -> str:
     """On a secure cluster tables are private, but nobody loses sight of the warehouse that they have used so far."""
     dfs = FileSystem(context)
-    has_shared = dfs.exists(_SHARED_WAREHOUSE)
+    has_shared = _sees_shared_warehouse(dfs)
     if dfs.exists(_PRIVATE_WAREHOUSE):
         if has_shared:
             print(_TWO_WAREHOUSES, file=sys.stderr)
         return _PRIVATE_WAREHOUSE
-    is_secure = context._hadoop.get("tusk.security.enabled", "").strip().lower() == "true"
+    is_secure = context._hadoop.get(SECURE_MODE_KEY, "").strip().lower() == "true"
     return _PRIVATE_WAREHOUSE if is_secure and not has_shared else _SHARED_WAREHOUSE
 
 
