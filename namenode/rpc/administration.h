@@ -33,8 +33,6 @@ class Administration {
 
   // Sets may_impersonate, policy, and audit where it is configured.
   CallEntry::Dependencies WithHooks(Namesystem* namesystem, CallEntry::Dependencies dependencies);
-  // For HAServiceProtocol, which does not pass the call entry.
-  const ServicePolicy& policy() const { return *policy_; }
 
   // Adds metaSave, which writes into the folder of the logs, to ClientProtocol's table.
   void AddMetaSave(Namesystem* namesystem, CallTable* table) const;

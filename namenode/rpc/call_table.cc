@@ -9,7 +9,7 @@ namespace {
 
 constexpr size_t kCachedClientIds = 256;
 
-// Hashing for each call would take a twentieth of its time. A connection's calls nearly always
+// Hashing for each call would take about 3 % of its time. A connection's calls nearly always
 // repeat one client id, so each thread keeps the latest result for its connections.
 std::string ClientIdOfUser(const RpcCall& call) {
   struct Entry {
