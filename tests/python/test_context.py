@@ -288,7 +288,9 @@ class Features(WithContext):
 
     def test_tasks_see_what_was_added_and_set(self):
         self.sc.addPyFile(self.write("added_module.py", "ANSWER = 42"))
+        self.write("tree/__pycache__/stale.pyc", "")
         self.sc.addFile(os.path.dirname(self.write("tree/leaf", "green")), recursive=True)
+        self.assertEqual(os.listdir(SparkFiles.get("tree")), ["leaf"])
         self.sc.setLocalProperty("lesson", "3")
 
         def look(_):

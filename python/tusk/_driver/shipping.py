@@ -68,6 +68,19 @@ def pack_package(folder: str) -> str:
     return path
 
 
+def pack_folder(folder: str) -> bytes:
+    """Returns a tar file. It omits Python's caches, which another account may have made private, or be writing."""
+    import tarfile
+
+    def without_caches(member: tarfile.TarInfo) -> tarfile.TarInfo | None:
+        return None if member.name.endswith("/__pycache__") else member
+
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w", dereference=True, format=tarfile.GNU_FORMAT) as archive:
+        archive.add(folder, ".", filter=without_caches)
+    return packed.getvalue()
+
+
 def ship_at_start(conf: SparkConf, session: str) -> None:
     shipped = os.path.join(session, "shipped")
     os.mkdir(shipped)
@@ -150,11 +163,6 @@ class AddedFiles:
         if "://" in source:
             return self._link.call("read", source)[0]
         if os.path.isdir(source):
-            import tarfile
-
-            packed = io.BytesIO()
-            with tarfile.open(fileobj=packed, mode="w", dereference=True) as archive:
-                archive.add(source, ".")
-            return packed.getvalue()
+            return pack_folder(source)
         with open(source, "rb") as file:
             return file.read()

@@ -15,6 +15,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+from tusk._driver.shipping import pack_folder
 from tusk._tables import client_modules, requirements
 from tusk._tables.sail import main, pacing, ports, settings, socket_hooks
 from tusk._tables.sail.cluster_hosts import address_towards, driver_address, is_loopback
@@ -187,15 +188,9 @@ class Workers:
                     self._fail_queries(failure)
 
     def _client_tar(self) -> Broadcast[bytes]:
-        def without_caches(member: tarfile.TarInfo) -> tarfile.TarInfo | None:
-            return None if member.name.endswith("__pycache__") else member
-
         with self._packing:
             if self._packed_client is None:
-                packed = io.BytesIO()
-                with tarfile.open(fileobj=packed, mode="w", dereference=True, format=tarfile.GNU_FORMAT) as tar:
-                    tar.add(self._client, ".", filter=without_caches)
-                self._packed_client = self._context.broadcast(packed.getvalue())
+                self._packed_client = self._context.broadcast(pack_folder(self._client))
             return self._packed_client
 
 
