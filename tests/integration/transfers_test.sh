@@ -46,6 +46,30 @@ expect_equal "$(ls f* | tr '\n' ' ')" "f11 f12 f20 f21 f22 f23 f24 " "files of t
 expect_equal "$(hdfs dfs -cat '/some/f1[0-2]' | tr '\n' ' ')" "file 10 file 11 file 12 " "-cat of a pattern"
 expect_equal "$(hdfs dfs -get /some/f10 -)" "file 10" "-get to standard output"
 
+# Sources with one target are copied in order: the first wins, or with -f the last.
+mkdir -p work/{ann,bo}/week collected
+seq 300000 >work/ann/week/answer
+seq 2 2 200000 >work/bo/week/answer
+echo unfinished >work/ann/week/answer._COPYING_
+hdfs dfs -put work /work
+hdfs dfs -get /work work-again
+diff -r work work-again
+expect_failure hdfs dfs -get '/work/*/week/answer' collected
+expect_contains "$failure" "File exists"
+cmp collected/answer work/ann/week/answer
+hdfs dfs -get -f '/work/*/week/answer' collected
+cmp collected/answer work/bo/week/answer
+hdfs dfs -cp -f '/work/*/week' /some
+hdfs dfs -cat /some/week/answer | cmp - work/bo/week/answer
+
+# A quota with room for one open block admits any number of small files.
+hdfs dfs -mkdir /tight
+hdfs dfsadmin -setSpaceQuota 13m /tight
+hdfs dfs -put small/f?? /tight
+expect_equal "$(hdfs dfs -cat '/tight/*')" "$(cat small/f??)"
+expect_failure hdfs dfs -put work /tight
+expect_contains "$failure" "quota of /tight is exceeded"
+
 # Ctrl-C in mid-transfer: an error, and nothing half-written stays, under no name.
 mkfifo slow
 (exec 5>slow; head -c 9000000 /dev/zero >&5; until [ -e ended ]; do sleep 0.05; head -c 1000 /dev/zero >&5 || break; done) 2>/dev/null &

@@ -86,6 +86,11 @@ Status WriteChecksumFile(const PathItem& file) {
   return to->Close();
 }
 
+// While it is written, a copy takes up a whole block and a name of its own.
+bool ExceedsQuota(const Status& status) {
+  return status.reason() == Reason::kDsQuotaExceeded || status.reason() == Reason::kNsQuotaExceeded;
+}
+
 void ExplainSlowInterrupt(int /*signal*/) {
   constexpr std::string_view kHint =
       "waiting for the cluster, to remove the partial copy; interrupt again to quit at once\n";
@@ -155,7 +160,21 @@ Status CopyFromStdin(const PathItem& target, const TransferOptions& options) {
   return WriteFileCarefully(target, options, &PumpStdin);
 }
 
+bool Transfer::CollidesWithQueued(const std::string& path) const {
+  return queued_targets_.contains(path) || queued_targets_.contains(path + kTemporarySuffix) ||
+         path.ends_with(kTemporarySuffix);
+}
+
 bool Transfer::Add(const PathItem& source, PathItem target) {
+  if (CollidesWithQueued(target.path)) {
+    CopyQueued();
+    StatusOr<std::optional<FileStatus>> status = target.fs->FindStatus(target.path);
+    if (!status.ok()) {
+      shell_.Error(status.status(), target.text);
+      return false;
+    }
+    target.status = std::move(status).value();
+  }
   if (source.is_directory()) return AddDirectory(source, std::move(target));
   if (target.is_directory()) {
     shell_.Error(IsADirectory(target.text));
@@ -166,6 +185,7 @@ bool Transfer::Add(const PathItem& source, PathItem target) {
     return false;
   }
   total_bytes_ += source.status->length;
+  queued_targets_.insert(target.path);
   jobs_.push_back({source, std::move(target)});
   if (std::ssize(jobs_) == options_.queue_size) CopyQueued();
   return true;
@@ -211,22 +231,34 @@ bool Transfer::AddDirectory(const PathItem& source, PathItem target) {
 void Transfer::CopyQueued() {
   CatchInterrupts();
   Progress progress(shell_.command(), std::exchange(total_bytes_, 0));
-  const auto copy = [&](const Job& job) {
-    const Status copied = Interrupted() ? CancelledError("interrupted") : CopyFile(job, &progress);
-    if (copied.ok()) return;
-    all_copied_ = false;
-    if (!Interrupted()) shell_.Error(copied, job.target.text);
-  };
+  std::vector<Job> jobs = std::exchange(jobs_, {});
+  queued_targets_.clear();
   const int threads = std::min<int>(options_.threads > 0 ? options_.threads : kDefaultThreads,
-                                    static_cast<int>(jobs_.size()));
-  if (threads <= 1) {
-    for (const Job& job : jobs_) copy(job);
-  } else {
-    ThreadPool pool("copy", threads);
-    for (const Job& job : jobs_) pool.Post([&copy, &job] { copy(job); });
-    pool.Stop();
+                                    static_cast<int>(jobs.size()));
+  if (threads > 1) jobs = CopyInParallel(std::move(jobs), threads, &progress);
+  for (const Job& job : jobs) Report(job, CopyFile(job, &progress));
+}
+
+std::vector<Transfer::Job> Transfer::CopyInParallel(std::vector<Job> jobs, int threads,
+                                                    Progress* progress) {
+  ThreadPool pool("copy", threads);
+  for (Job& job : jobs) {
+    pool.Post([this, &job, progress] {
+      const Status copied = CopyFile(job, progress);
+      // A pipe, whose length is 0, cannot be read twice.
+      job.needs_retry = ExceedsQuota(copied) && job.source.status->length > 0;
+      if (!job.needs_retry) Report(job, copied);
+    });
   }
-  jobs_.clear();
+  pool.Stop();
+  std::erase_if(jobs, [](const Job& job) { return !job.needs_retry; });
+  return jobs;
+}
+
+void Transfer::Report(const Job& job, const Status& copied) {
+  if (copied.ok()) return;
+  all_copied_ = false;
+  if (!Interrupted()) shell_.Error(copied, job.target.text);
 }
 
 bool Transfer::Run() {
@@ -242,6 +274,7 @@ bool Transfer::Run() {
 }
 
 Status Transfer::CopyFile(const Job& job, Progress* progress) {
+  if (Interrupted()) return CancelledError("interrupted");
   ASSIGN_OR_RETURN(
       std::unique_ptr<FileReader> from,
       job.source.fs->Open(job.source.path, {.verify_checksums = options_.verify_checksums}));

@@ -6,12 +6,14 @@
 //
 // A file appears under its name only when it is whole: it is written as NAME._COPYING_ and renamed,
 // unless `direct`. What goes wrong with one file is reported and does not stop the others; a copy
-// that fails or is interrupted (Ctrl-C) leaves nothing behind.
+// that fails or is interrupted (Ctrl-C) leaves nothing behind. The outcome is that of copying one
+// file after the other, also where two have one target or a quota leaves room for only one.
 // Threads: Add by one; Run uses up to `threads`.
 #pragma once
 
 #include <atomic>
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -50,18 +52,24 @@ class Transfer {
   struct Job {
     PathItem source;
     PathItem target;
+    bool needs_retry = false;
   };
 
   bool AddDirectory(const PathItem& source, PathItem target);
+  bool CollidesWithQueued(const std::string& path) const;
   void CopyQueued();
+  // Returns the jobs that a quota refused, and that may succeed alone.
+  std::vector<Job> CopyInParallel(std::vector<Job> jobs, int threads, Progress* progress);
+  void Report(const Job& job, const Status& copied);
   Status CopyFile(const Job& job, Progress* progress);
   Status Preserve(const PathItem& source, const PathItem& target);
 
   Shell& shell_;
   const TransferOptions options_;
   std::vector<Job> jobs_;
-  std::vector<Job> directories_;  // to be given their attributes when all is in them
-  int64_t total_bytes_ = 0;       // of jobs_
+  std::set<std::string> queued_targets_;  // the paths in jobs_
+  std::vector<Job> directories_;          // to be given their attributes when all is in them
+  int64_t total_bytes_ = 0;               // of jobs_
   std::atomic<bool> all_copied_{true};
 };
 
