@@ -51,6 +51,9 @@ tusk dfs -test -d /user/hive/warehouse/t
 expect_equal "$(as_alice "${hive[@]}" 2>warning)" alice
 expect_contains "$(cat warning)" "not those of /user/hive/warehouse"
 tusk dfs -chmod 700 /user/hive
+expect_failure as_alice tusk sql --master local --conf spark.sql.warehouse.dir=hdfs:///tmp/other \
+  -e "INSERT OVERWRITE DIRECTORY 'hdfs:///user/alice' USING csv SELECT 1"
+expect_contains "$failure" "is your home"
 expect_equal "$(as_alice "${hive[@]}")" alice
 
 echo "== a token is revoked during a session"

@@ -6,6 +6,7 @@ Partitions are compared by their typed values, so month=03 and month=3 are one p
 from __future__ import annotations
 
 import dataclasses
+import stat
 from collections.abc import Callable, Mapping, Sequence
 from typing import NamedTuple
 
@@ -105,6 +106,18 @@ def _written(target: str, deletion: Deletion, new_files: Sequence[str], children
     return found
 
 
+def _is_protected_home(uri: str) -> bool:
+    """Spark's overwrite deletes the folder itself, which users may not do to their homes. Ours only empties it."""
+    if not uri.startswith("hdfs:"):
+        return False
+    user = fs.user(uri)
+    _, path = fs.split_uri(uri)
+    if path != f"/user/{user}":
+        return False
+    homes = fs.status(fs.parent(uri))
+    return homes is not None and homes.owner != user and not homes.permission & stat.S_IWOTH
+
+
 def doomed(target: str, deletion: Deletion, new_files: Sequence[str], children: Children) -> Doomed:
     if not deletion.everything:
         stream_logs.check_no_log(target)
@@ -138,6 +151,9 @@ def doomed(target: str, deletion: Deletion, new_files: Sequence[str], children: 
 
     for root in roots:
         add_folder(root)
+    if deletion.everything and files and _is_protected_home(target):
+        text = f"{target} is your home, and overwriting it would delete all your files. Name a folder in it."
+        raise analysis_error("LOCATION_ALREADY_EXISTS", text)
     if deletion.is_protected and (other := next(filter(deletion.is_protected, files), None)):
         text = (
             f"The table's relative path means {fs.shown(target)}, which holds other files, such as {other}. "
