@@ -104,7 +104,8 @@ Status CheckNames(const JobSubmission& submission) {
 }
 
 // A small file's upload mostly waits for the NameNode's and the DataNodes' disks, so several files
-// are uploaded at a time. After the first failure no further one is begun.
+// are uploaded at a time. After the first failure no further one is begun. Each open file counts
+// as a whole block, so those that a quota has refused are then uploaded one by one.
 Status PutFiles(Staging& staging, const std::string& directory,
                 const std::map<std::string, std::string>& files,
                 std::map<std::string, yarnlite::LocalResource>* resources) {
@@ -112,10 +113,15 @@ Status PutFiles(Staging& staging, const std::string& directory,
   const std::vector<std::pair<std::string, std::string>> all(files.begin(), files.end());
   std::vector<StatusOr<yarnlite::LocalResource>> results(all.size(), yarnlite::LocalResource());
   std::atomic<size_t> next = 0;
+  const auto needs_retry = [&](size_t i) {
+    std::error_code unreadable;
+    return !results[i].ok() && results[i].status().reason() == Reason::kDsQuotaExceeded &&
+           !std::filesystem::is_fifo(all[i].second, unreadable);  // A pipe cannot be read twice.
+  };
   const auto upload = [&] {
     for (size_t i = next++; i < all.size(); i = next++) {
       results[i] = staging.PutFile(directory, all[i].first, all[i].second);
-      if (!results[i].ok()) next = all.size();
+      if (!results[i].ok() && !needs_retry(i)) next = all.size();
     }
   };
   std::vector<std::thread> threads;
@@ -126,6 +132,7 @@ Status PutFiles(Staging& staging, const std::string& directory,
   upload();
   for (std::thread& thread : threads) thread.join();
   for (size_t i = 0; i < all.size(); ++i) {
+    if (needs_retry(i)) results[i] = staging.PutFile(directory, all[i].first, all[i].second);
     ASSIGN_OR_RETURN((*resources)[all[i].first], std::move(results[i]));
   }
   return Status::Ok();
