@@ -59,7 +59,7 @@ refused "is not this machine" as_root node2 'tusk setup master'
 
 echo "students"
 printf '%s\n' 'Name;Username' 'Ann Müller;ann' 'Bo Chen;bo' >"$shelf/roster.csv"
-as_root node1 'tusk users add roster.csv'
+as_root node1 'tusk users add roster.csv --quota 384m'  # The lowest that it accepts.
 for name in ann bo; do
   as_root node3 "mkdir /tmp/$name; cp logins/$name.tusk /tmp/$name; chown -R ${uid_of[$name]} /tmp/$name"
   as_student $name "tusk login $name.tusk"
@@ -69,6 +69,9 @@ for file in /user/ann/text /tmp/copy; do
   as_student ann "hdfs dfs -cat $file"
   refused "Permission denied: user=bo" as_student bo "HADOOP_USER_NAME=ann hdfs dfs -cat $file"
 done
+as_root node1 'echo A | hdfs dfs -put - grades'
+refused "Permission denied: user=bo" as_student bo 'hdfs dfs -cat /user/root/grades'
+expect_contains "$(as_root node2 'tusk --daemon stop datanode')" "This account runs no datanode"
 quietly as_student ann 'tusk job run wordcount text counts'
 expect_contains "$(as_student ann 'hdfs dfs -cat "counts/part-*"')" $'be\t2'
 cat >"$shelf/count.py" <<'END'
@@ -77,7 +80,8 @@ from pyspark import SparkContext
 sc = SparkContext()
 print(sc.sparkUser(), sc.textFile("text").map(lambda _: os.access("/etc/tusk/cluster.secret", os.R_OK)).collect())
 END
-expect_equal "$(as_student ann 'tusk submit /srv/count.py')" "ann [False]"
+as_student ann 'for i in {1..9}; do echo $i >shipped$i; done'
+expect_equal "$(as_student ann 'tusk submit --files "$(echo shipped* | tr " " ,)" /srv/count.py')" "ann [False]"
 as_root node1 'tusk doctor'
 
 echo "revoking, and a second run"

@@ -101,6 +101,10 @@ StatusOr<int> ActOnSiteDaemons(const std::string& action, const Invocation& invo
     return all_run ? kExitOk : kExitError;
   }
   if (action == "stop") {
+    if (kinds.size() == 1 && !all_run) {
+      std::printf("This account runs no %s with the site files in %s.\n", kinds.front().c_str(),
+                  invocation.conf_dir.c_str());
+    }
     RETURN_IF_ERROR(site.Stop());
     SayIfLabStillRuns();
     if (LocalCluster::AnyRuns(OwnClusterDir())) {

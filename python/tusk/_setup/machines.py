@@ -63,6 +63,7 @@ def set_up_master(address: str | None, workers: int | None, encrypt: bool) -> No
     _wait_for("resourcemanager", lambda: _HERE.run("yarn", "node", "-list"))
     if is_new:
         homes.make_shared_folders(_HERE)
+        homes.make_private_folders(_HERE, ["root"])
     print(f"The master runs at {_master_host(_HERE)}. It admits only root, and those whom `tusk users add` enrols.")
     if workers:
         print_join_codes(_HERE, workers)

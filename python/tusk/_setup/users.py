@@ -79,8 +79,8 @@ def add(cluster: Cluster, names: Sequence[str], terms: Terms) -> None:
         print(f"These homes keep their files, and are now closed to all others: {', '.join(kept)}")
     if enrolled:
         homes.set_quotas(cluster, sorted(enrolled), terms.space_quota, terms.name_quota)
-        changed = ", who get these quotas" if terms.space_quota or terms.name_quota else ""
-        print(f"Enrolled earlier: {len(enrolled)}{changed}. `tusk users renew NAME` replaces a lost file.")
+        changed = ", and given these quotas" if terms.space_quota or terms.name_quota else ""
+        print(f"Enrolled earlier{changed}: {', '.join(sorted(enrolled))}. `tusk users renew NAME` replaces a lost file.")
     _print_revoked(revoked)
 
 
@@ -129,7 +129,7 @@ def _replace_login(cluster: Cluster, name: str, terms: Terms) -> None:
     except (OSError, KeyboardInterrupt):
         print(f"{name} has no working login now: run `tusk users renew {name}`.", file=sys.stderr)
         raise
-    print(f"{terms.folder / name}.tusk is the new login file. All earlier tokens of {name} have stopped working.")
+    print(f"{terms.folder / name}.tusk is the new login file. The earlier tokens and the jobs of {name} end now.")
 
 
 def _with_personal_homes(cluster: Cluster) -> set[str]:
