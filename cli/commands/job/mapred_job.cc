@@ -98,7 +98,8 @@ int ShowStatus(JobClient& client, const yarnlite::ApplicationId& id) {
   std::printf("\nJob: %s\n", JobIdOf(id).c_str());
   std::printf("Job name: %s\n", status.name.c_str());
   if (!status.page_url.empty()) std::printf("Job Tracking URL : %s\n", status.page_url.c_str());
-  std::printf("Mode: %s\n", mapreduce::JobModeName(status.mode));
+  // The mode is unknown where only the ResourceManager has answered, as for another user's job.
+  if (!status.stages.empty()) std::printf("Mode: %s\n", mapreduce::JobModeName(status.mode));
   for (const auto& stage : status.stages) {
     // A map stage that has ended stays done when its outputs are dropped.
     const int done = stage.shuffle_map && stage.finish_ms != 0 ? stage.tasks : stage.done;
