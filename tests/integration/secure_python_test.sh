@@ -13,6 +13,8 @@ for user in alice bob "$account"; do
   tusk dfs -chown "$user" "/user/$user"
   tusk dfs -chmod 700 "/user/$user"
 done
+tusk dfs -mkdir /drop-box
+tusk dfs -chmod 1733 /drop-box
 tusk token issue alice alice.token >/dev/null
 as_alice() { HADOOP_TOKEN_FILE_LOCATION=$scratch/alice.token "$@"; }
 program=$sources/tests/tables/secure_program.py
@@ -20,7 +22,7 @@ locally=(tusk submit --master 'local[2]' --conf spark.tusk.sql.testPath=parquet)
 without_secret=(--conf "spark.hadoop.tusk.cluster.secret.file=$scratch/missing")
 
 echo "== a token, on workers"
-as_alice tusk submit --conf spark.tusk.sql.testPath=workers "$program" alice rdds tables libhdfs
+as_alice tusk submit --conf spark.tusk.sql.testPath=workers "$program" alice rdds tables handing_in libhdfs
 
 echo "== the cluster secret"
 HADOOP_USER_NAME=bob "${locally[@]}" "$program" bob rdds tables

@@ -35,6 +35,15 @@ def tables():
         assert sum(map(len, sail.execute(read, {}))) == 100
 
 
+def handing_in():
+    answer = f"/drop-box/{USER}"
+    spark.range(3).write.parquet(answer)
+    assert spark.read.parquet(answer).count() == 3
+    subprocess.run(["tusk", "dfs", "-touch", f"{answer}-file"], check=True)
+    spark.range(4).write.parquet(f"{answer}-file", "overwrite")
+    assert spark.read.parquet(f"{answer}-file").count() == 4
+
+
 def libhdfs():
     from pyarrow.fs import HadoopFileSystem
 

@@ -6,6 +6,7 @@ import contextlib
 import dataclasses
 import errno
 import json
+import sys
 import time
 import uuid
 from collections.abc import Callable, Container, Sequence
@@ -201,9 +202,10 @@ class Write:
     def _publish_as_new(self) -> bool:
         """Returns False if another writer has made the folder meanwhile."""
         settle(self._target)
-        with contextlib.suppress(FileExistsError):
-            decide(self.staging, self._target)
-            return True
+        if not fs.status(self._target):  # The DFS has another error for a file that is in a folder's way.
+            with contextlib.suppress(FileExistsError):
+                decide(self.staging, self._target)
+                return True
         found = fs.status(self._target)
         if not found or self._change.must_be_new or not (found.is_folder or self._change.deletion.everything):
             raise already_exists(self._target)
@@ -216,8 +218,10 @@ class Write:
         except BaseException:
             fs.rename(aside, self._target)
             raise
-        with contextlib.suppress(OSError):
+        try:
             fs.delete(aside)
+        except OSError as failure:
+            print(f"warning: what was overwritten is left in {fs.shown(aside)}: {failure}", file=sys.stderr)
         return True
 
     def _take_definition(self) -> bool:

@@ -79,7 +79,11 @@ def is_abandoned(entry: fs.Entry) -> bool:
 
 
 def remove_abandoned(folder: str, of_anybody: bool = False) -> None:
-    for entry in fs.children(folder):
+    try:
+        entries = fs.children(folder)
+    except PermissionError:  # Users may write into a drop box, but not list it.
+        return
+    for entry in entries:
         if is_staging(entry.name) and (of_anybody or entry.owner == fs.user(folder)):
             with contextlib.suppress(OSError):
                 if is_abandoned(entry):
