@@ -9,6 +9,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
+#include <fstream>
 #include <system_error>
 
 #include "common/base/log.h"
@@ -72,6 +73,13 @@ void CloseFilesToOthers(const std::string& log_file) {
     if (::chmod(log, info.st_mode & (S_IRWXU | S_IRWXG)) == 0) continue;
     LOG_WARN("other accounts may be able to read this log error={}", ErrnoError(log, errno));
   }
+}
+
+void CreateReadyFile() {
+  const char* const path = std::getenv(kReadyFileVariable);
+  if (path == nullptr) return;
+  const std::ofstream file(path, std::ios::app);
+  if (!file) LOG_WARN("cannot report that the start is complete error={}", ErrnoError(path, errno));
 }
 
 // They are set before any thread starts.
@@ -181,6 +189,7 @@ void BlockStopSignals() {
 }
 
 int WaitForStopSignal() {
+  CreateReadyFile();
   for (;;) {
     int signal_number = 0;
     if (sigwait(&StopSignals(), &signal_number) != 0) continue;

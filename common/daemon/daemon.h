@@ -18,6 +18,9 @@
 
 namespace tusk {
 
+// If this variable names a file, the daemon creates it once all its ports are open.
+inline constexpr const char* kReadyFileVariable = "TUSK_READY_FILE";
+
 struct DaemonArguments {
   std::string config_dir;              // --config DIR; "" when not given
   std::vector<std::string> overrides;  // -D key=value, in order
@@ -55,7 +58,7 @@ Status BeginDaemon(const std::string& name, const Configuration& conf);
 // are ignored when the program starts, as under nohup: they stay ignored. So is SIGPIPE. A child
 // process must unblock them (ChildProcess does).
 void BlockStopSignals();
-// Waits for one of them.
+// Creates the ready file, and waits for one of those signals.
 int WaitForStopSignal();
 
 }  // namespace tusk

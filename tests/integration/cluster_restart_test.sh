@@ -8,6 +8,7 @@ refused() {  # TEXT COMMAND...
   expect_failure "${@:2}"
   expect_contains "$failure" "$1"
 }
+states() { yarn rmadmin -getAllServiceState | awk '{$1 = ""; print}' | sort | xargs; }
 is() { [ "$(yarn rmadmin -getServiceState "$1")" = "$2" ]; }
 
 # Starts a job whose only task notes its process in NAME.pid and waits for NAME.go. Sets $job.
@@ -37,7 +38,10 @@ wait $! || fail "the client has not waited for the end of safe mode"
 expect_failure manage status nodemanager-127.0.10.1
 
 manage start --ha >/dev/null
-expect_equal "$(yarn rmadmin -getAllServiceState | awk '{print $2}' | sort | xargs)" "active standby"
+expect_equal "$(states)" "active standby"
+# A start waits for all of a daemon's ports, even for those of a standby, which no worker needs.
+TUSK_FAULTS=resourcemanager.start.before_admin_port=delay:2s manage restart resourcemanager-rm2 >/dev/null
+expect_equal "$(states)" "active standby"
 start_job first
 is rm1 active || yarn rmadmin -failover rm2 rm1
 refused "rm1 is already active" yarn rmadmin -transitionToActive rm2

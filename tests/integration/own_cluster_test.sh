@@ -102,14 +102,15 @@ mkdir guide
 export HADOOP_CONF_DIR=$scratch/guide
 at_finish+=(stop-all.sh)
 site core fs.defaultFS hdfs://localhost:9000 hadoop.tmp.dir "$scratch/guide-data"
-site hdfs dfs.replication 1
+site hdfs dfs.replication 1 tusk.log.level warn
 expect_failure start-dfs.sh
 expect_contains "$failure" "-format"
 hdfs namenode -format >/dev/null
 expect_failure start-dfs.sh
 expect_contains "$failure" "run \`tusk cluster stop\` first"
 tusk cluster stop
-start-dfs.sh >/dev/null
+warnings=$(start-dfs.sh 2>&1 >/dev/null)
+expect_equal "$warnings" "" "warnings of a start whose daemons log nothing"
 hdfs dfs -put in /in
 expect_contains "$(tusk cluster stop 2>&1)" "use stop-all.sh"
 expect_failure hdfs namenode -format -force

@@ -273,11 +273,7 @@ class Starter {
   Status WaitUntilReady() {
     const TimePoint deadline = Clock::Real()->Now() + kReadyTimeout;
     for (const auto& daemon : starting_) {
-      // Of the others, the masters will tell.
-      const std::string& kind = daemon->spec().kind;
-      if (!others_are_down_ && kind != "historyserver" && kind != "resourcemanager") continue;
-      RETURN_IF_ERROR(
-          WaitFor(deadline, [&] { return ClusterProbe::CheckListening(daemon->spec()); }));
+      RETURN_IF_ERROR(WaitFor(deadline, [&] { return daemon->CheckReady(); }));
     }
     if (others_are_down_) return Status::Ok();
     const auto datanodes = StartedAddresses("datanode");

@@ -6,11 +6,13 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <filesystem>
 #include <sstream>
 #include <thread>
 
 #include "cli/command.h"
 #include "common/base/text.h"
+#include "common/daemon/daemon.h"
 #include "common/io/env.h"
 #include "common/net/socket.h"
 #include "common/process/proc_file.h"
@@ -76,6 +78,20 @@ std::vector<std::string> Arguments(const std::string& conf_dir, const DaemonSpec
   std::vector<std::string> arguments = {"--config", conf_dir};
   arguments.insert(arguments.end(), spec.arguments.begin(), spec.arguments.end());
   return arguments;
+}
+
+std::vector<std::string> EnvironmentWith(const std::string& name, const std::string& value) {
+  const std::string prefix = name + "=";
+  std::vector<std::string> variables = {prefix + value};
+  for (char** variable = environ; *variable != nullptr; ++variable) {
+    if (!std::string_view(*variable).starts_with(prefix)) variables.emplace_back(*variable);
+  }
+  return variables;
+}
+
+Status RemoveIfExists(const std::string& file) {
+  const Status removed = Env::Posix()->Remove(file);
+  return removed.code() == Code::kNotFound ? Status::Ok() : removed;
 }
 
 }  // namespace
@@ -195,6 +211,8 @@ Status LocalDaemon::Start() {
   options.stderr_to = Stdio::File(log_file_);
   options.directory = "/";
   options.new_session = true;
+  options.environment = EnvironmentWith(kReadyFileVariable, ReadyFile());
+  RETURN_IF_ERROR(RemoveIfExists(ReadyFile()));
   ASSIGN_OR_RETURN(child_, ChildProcess::Spawn(std::move(options)));
   return Env::Posix()->WriteFileAtomically(pid_file_, std::to_string(child_->pid()) + "\n");
 }
@@ -206,6 +224,15 @@ Status LocalDaemon::CheckStarted() {
   const std::string line = LastLogLine();
   return FailedPreconditionError(spec_.name + " has ended (" + ended->ToString() + ")" +
                                  (line.empty() ? "" : ": " + line) + " [" + log_file_ + "]");
+}
+
+Status LocalDaemon::CheckReady() const {
+  if (Env::Posix()->Exists(ReadyFile())) return Status::Ok();
+  return UnavailableError(spec_.name + " does not answer yet");
+}
+
+std::string LocalDaemon::ReadyFile() const {
+  return std::filesystem::absolute(pid_file_).replace_extension(".ready");
 }
 
 std::string LocalDaemon::LastLogLine() const {
@@ -236,8 +263,8 @@ Status LocalDaemon::WaitStopped(Duration grace) {
     }
   }
   if (child_ != nullptr) child_->Wait();
-  const Status removed = Env::Posix()->Remove(pid_file_);
-  return removed.code() == Code::kNotFound ? Status::Ok() : removed;
+  RETURN_IF_ERROR(RemoveIfExists(ReadyFile()));
+  return RemoveIfExists(pid_file_);
 }
 
 void LocalDaemon::RequestFinalStop() {

@@ -2,6 +2,7 @@
 //
 // On disk: run/NAME.pid holds the pid. It counts only while that process has the command line this
 //          daemon was started with: one that got the same number later is never taken for ours.
+//          The daemon itself creates run/NAME.ready at the end of its start.
 // Fails:   a daemon that ends while it starts is told with its exit code and the end of its log.
 #pragma once
 
@@ -48,6 +49,8 @@ class LocalDaemon {
   Status Start();
   // After Start: Ok while it runs, else how it ended and the last line of its log.
   Status CheckStarted();
+  // After Start: Ok once all its ports are open.
+  Status CheckReady() const;
   // False when it does not run.
   bool Signal(int signal) const;
   // SIGTERM, without waiting. One that was stopped (tusk chaos pause) goes on to hear it.
@@ -62,6 +65,7 @@ class LocalDaemon {
   void Release();
 
  private:
+  std::string ReadyFile() const;
   std::string LastLogLine() const;
 
   const DaemonSpec spec_;

@@ -64,14 +64,6 @@ bool NoWorkerTakesABlock(FileSystem* fs) {
          });
 }
 
-// A look at the port first: a refused connection costs microseconds, a client's retries seconds.
-Status CheckAccepts(const HostPort& where, const std::string& who) {
-  ConnectOptions connect;
-  connect.timeout = std::chrono::seconds(1);
-  if (Socket::Connect(where, connect).ok()) return Status::Ok();
-  return UnavailableError(who + " does not answer yet");
-}
-
 }  // namespace
 
 // The cluster's own configuration, for a caller who asks again by himself.
@@ -88,12 +80,13 @@ StatusOr<RpcIdentity> ClusterProbe::OwnIdentity() const {
   return LogIn(conf, account);
 }
 
+// A look at the port first: a refused connection costs microseconds, a client's retries seconds.
 Status ClusterProbe::CheckListening(Service service, const char* who) const {
-  return CheckAccepts({kMasterAddress, PortOf(options_, service)}, who);
-}
-
-Status ClusterProbe::CheckListening(const DaemonSpec& daemon) {
-  return CheckAccepts({daemon.address, daemon.ports.front().number}, daemon.name);
+  ConnectOptions connect;
+  connect.timeout = std::chrono::seconds(1);
+  const HostPort address{kMasterAddress, PortOf(options_, service)};
+  if (Socket::Connect(address, connect).ok()) return Status::Ok();
+  return UnavailableError(std::string(who) + " does not answer yet");
 }
 
 Status ClusterProbe::CheckANameNode() const {

@@ -29,8 +29,6 @@ class ClusterProbe {
   Status CheckStandby() const;
   // Whether a master of a pair is active. Returns nothing for other daemons and for a silent one.
   std::optional<bool> IsActive(const DaemonSpec& daemon) const;
-  // Whether something listens on the daemon's first port.
-  static Status CheckListening(const DaemonSpec& daemon);
   // Whether a secure ResourceManager has fetched the registry, without which it accepts no user's token.
   Status CheckUsersTokens();
   // Writes a small file and deletes it.

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
-#include <fstream>
 #include <functional>
 #include <thread>
 
@@ -20,18 +19,6 @@ namespace tusk::cli {
 namespace {
 
 constexpr Duration kSiteStartTimeout = std::chrono::seconds(30);
-
-// Every daemon logs such a line once it listens.
-bool LogSaysUp(const std::string& log_file, uintmax_t offset) {
-  std::ifstream log(log_file);
-  log.seekg(static_cast<std::streamoff>(offset));
-  for (std::string line; std::getline(log, line);) {
-    if (line.find(" is up ") != std::string::npos ||
-        line.find("datanode started ") != std::string::npos)
-      return true;
-  }
-  return false;
-}
 
 bool DfsTakesWrites(const Configuration& conf) {
   const auto dfs = FileSystem::Connect(conf);
@@ -114,12 +101,9 @@ Status SiteDaemons::StartAndWait(const Configuration& conf, std::vector<LocalDae
                              {.name = "namenode", .program = "tusk-namenode"});
   for (const auto& daemon : daemons_) {
     if (daemon->Running().has_value()) continue;
-    std::error_code no_log;
-    const uintmax_t size = std::filesystem::file_size(daemon->log_file(), no_log);
     RETURN_IF_ERROR(daemon->Start());
     started->push_back(daemon.get());
-    RETURN_IF_ERROR(
-        AwaitDaemons(*started, [&] { return LogSaysUp(daemon->log_file(), no_log ? 0 : size); }));
+    RETURN_IF_ERROR(AwaitDaemons(*started, [&] { return daemon->CheckReady().ok(); }));
     if (daemon->spec().kind != "datanode" || !namenode.Running().has_value()) continue;
     RETURN_IF_ERROR(AwaitDaemons(*started, [&] { return DfsTakesWrites(conf); }));
   }

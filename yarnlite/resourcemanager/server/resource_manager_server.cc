@@ -12,6 +12,7 @@
 #include "common/config/resource_managers.h"
 #include "common/config/security_keys.h"
 #include "common/config/yarn_keys.h"
+#include "common/fault/fault_point.h"
 #include "common/grpc/server.h"
 #include "common/http/http_server.h"
 #include "common/httpauth/authenticator.h"
@@ -44,6 +45,8 @@ constexpr Duration kTokenLogWait = std::chrono::seconds(10);
 constexpr const char* kApplicationMasterAcl = "security.applicationmaster.protocol.acl";
 constexpr const char* kAdministrationAcl = "security.resourcemanager-administration.protocol.acl";
 constexpr const char* kHaServiceAcl = "security.ha.service.protocol.acl";
+
+FAULT_POINT(kBeforeAdminPort, "resourcemanager.start.before_admin_port");
 
 // Where we listen, and the address of our pages that others are told.
 Status ReadAddresses(const Configuration& conf, ResourceManagerServerOptions* out) {
@@ -343,6 +346,7 @@ StatusOr<std::unique_ptr<ResourceManagerServer>> ResourceManagerServer::Start(
   RETURN_IF_ERROR(parts.StartClientPort(options));
   RETURN_IF_ERROR(parts.StartMasterPort(options.scheduler_address));
   RETURN_IF_ERROR(parts.storage.Open(secret, options.cluster_secret_file));
+  RETURN_IF_ERROR(kBeforeAdminPort.Hit());
   RETURN_IF_ERROR(parts.StartAdminPort(options));
   GrpcServices services;
   parts.link.AddTo(&services);
