@@ -165,15 +165,20 @@ bool Transfer::CollidesWithQueued(const std::string& path) const {
          path.ends_with(kTemporarySuffix);
 }
 
+bool Transfer::RefreshStatus(PathItem* target) {
+  StatusOr<std::optional<FileStatus>> status = target->fs->FindStatus(target->path);
+  if (!status.ok()) {
+    shell_.Error(status.status(), target->text);
+    return false;
+  }
+  target->status = std::move(status).value();
+  return true;
+}
+
 bool Transfer::Add(const PathItem& source, PathItem target) {
   if (CollidesWithQueued(target.path)) {
     CopyQueued();
-    StatusOr<std::optional<FileStatus>> status = target.fs->FindStatus(target.path);
-    if (!status.ok()) {
-      shell_.Error(status.status(), target.text);
-      return false;
-    }
-    target.status = std::move(status).value();
+    if (!RefreshStatus(&target)) return false;
   }
   if (source.is_directory()) return AddDirectory(source, std::move(target));
   if (target.is_directory()) {
@@ -213,14 +218,9 @@ bool Transfer::AddDirectory(const PathItem& source, PathItem target) {
   bool all = true;
   for (const PathItem& child : *children) {
     PathItem below = ChildOf(target, child.status->name);
-    if (!is_new) {
-      StatusOr<std::optional<FileStatus>> status = below.fs->FindStatus(below.path);
-      if (!status.ok()) {
-        shell_.Error(status.status(), below.text);
-        all = false;
-        continue;
-      }
-      below.status = std::move(status).value();
+    if (!is_new && !RefreshStatus(&below)) {
+      all = false;
+      continue;
     }
     all = Add(child, std::move(below)) && all;
   }

@@ -55,6 +55,7 @@ class Transfer {
     bool needs_retry = false;
   };
 
+  bool RefreshStatus(PathItem* target);  // Reports its own failure.
   bool AddDirectory(const PathItem& source, PathItem target);
   bool CollidesWithQueued(const std::string& path) const;
   void CopyQueued();
