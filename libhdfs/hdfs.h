@@ -258,6 +258,8 @@ char* hdfsGetLastExceptionStackTrace(void);
 hdfsFile hdfsTuskCreateNew(hdfsFS fs, const char* path);
 /* Renames atomically, and never into a folder. Without `overwrite` a target that exists is EEXIST. */
 int hdfsTuskRename(hdfsFS fs, const char* source, const char* target, int overwrite);
+/* Returns 1 if the user may write to the file or folder, and 0 if not. */
+int hdfsTuskMayWrite(hdfsFS fs, const char* path);
 /* The length that a file had when it was opened for reading. */
 tOffset hdfsTuskFileLength(hdfsFile file);
 /* Differs between two readers of one path if the file was replaced in between, but not if it has only

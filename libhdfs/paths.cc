@@ -106,7 +106,19 @@ int hdfsTuskRename(hdfsFS fs, const char* source, const char* target, int overwr
   if (!from.ok()) return Fail(from.status());
   const auto to = Locate(fs, target);
   if (!to.ok()) return Fail(to.status());
-  return ZeroOrFail(from->files->Rename2(from->path, to->path, {.overwrite = overwrite != 0}));
+  const auto renamed = from->files->Rename2(from->path, to->path, {.overwrite = overwrite != 0});
+  // A NameNode has no exception class for a file in a folder's way, or the reverse.
+  if (overwrite == 0 && renamed.message().find(" must both be directories") != std::string::npos) {
+    return Fail(EEXIST, "rename destination " + to->path + " already exists");
+  }
+  return ZeroOrFail(renamed);
+}
+
+int hdfsTuskMayWrite(hdfsFS fs, const char* path) {
+  const auto place = Locate(fs, path);
+  if (!place.ok()) return Fail(place.status());
+  const auto allowed = place->files->MayAccess(place->path, tusk::FsAction::kWrite);
+  return allowed.ok() ? static_cast<int>(*allowed) : Fail(allowed.status());
 }
 
 int hdfsTruncateFile(hdfsFS fs, const char* path, tOffset length) {

@@ -53,10 +53,18 @@ tusk dfs -test -d /user/hive/warehouse/t
 expect_equal "$(as_alice "${hive[@]}" 2>warning)" alice
 expect_contains "$(cat warning)" "not those of /user/hive/warehouse"
 tusk dfs -chmod 700 /user/hive
-expect_failure as_alice tusk sql --master local --conf spark.sql.warehouse.dir=hdfs:///tmp/other \
-  -e "INSERT OVERWRITE DIRECTORY 'hdfs:///user/alice' USING csv SELECT 1"
+
+echo "== only a user who may delete their home may overwrite it"
+overwrite_home() {  # USER
+  HADOOP_USER_NAME=$1 tusk sql --master local --conf "spark.sql.warehouse.dir=hdfs:///tmp/$1" \
+    -e "INSERT OVERWRITE DIRECTORY 'hdfs:///user/$1' USING csv SELECT 1"
+}
+tusk dfs -setfacl -m user:bob:rwx /user
+expect_failure overwrite_home alice
 expect_contains "$failure" "is your home"
 expect_equal "$(as_alice "${hive[@]}")" alice
+overwrite_home bob
+expect_equal "$(tusk dfs -cat '/user/bob/*')" 1
 
 echo "== a token is revoked during a session"
 expect_failure as_alice "${locally[@]}" "$program" alice rdds tables revocation

@@ -202,10 +202,9 @@ class Write:
     def _publish_as_new(self) -> bool:
         """Returns False if another writer has made the folder meanwhile."""
         settle(self._target)
-        if not fs.status(self._target):  # The DFS has another error for a file that is in a folder's way.
-            with contextlib.suppress(FileExistsError):
-                decide(self.staging, self._target)
-                return True
+        with contextlib.suppress(FileExistsError):
+            decide(self.staging, self._target)
+            return True
         found = fs.status(self._target)
         if not found or self._change.must_be_new or not (found.is_folder or self._change.deletion.everything):
             raise already_exists(self._target)

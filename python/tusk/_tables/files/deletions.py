@@ -6,7 +6,6 @@ Partitions are compared by their typed values, so month=03 and month=3 are one p
 from __future__ import annotations
 
 import dataclasses
-import stat
 from collections.abc import Callable, Mapping, Sequence
 from typing import NamedTuple
 
@@ -112,10 +111,7 @@ def _is_protected_home(uri: str) -> bool:
         return False
     user = fs.user(uri)
     _, path = fs.split_uri(uri)
-    if path != f"/user/{user}":
-        return False
-    homes = fs.status(fs.parent(uri))
-    return homes is not None and homes.owner != user and not homes.permission & stat.S_IWOTH
+    return path == f"/user/{user}" and not fs.may_write(fs.parent(uri))
 
 
 def doomed(target: str, deletion: Deletion, new_files: Sequence[str], children: Children) -> Doomed:

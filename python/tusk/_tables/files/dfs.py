@@ -78,6 +78,9 @@ class Dfs:
     def user(self) -> str:
         return self._user
 
+    def may_write(self, path: str) -> bool:
+        return self._on_path("hdfsTuskMayWrite", path) == 1
+
     def status(self, path: str) -> Status:
         infos = self._on_path("hdfsGetPathInfo", path)
         try:
