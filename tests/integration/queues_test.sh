@@ -124,4 +124,7 @@ for log in session job; do eventually 40 grep 'waiting will not help' "$scratch/
 for count in containersPending=2 containersAllocated=1 appsRunning=2 appsPending=0 appsSubmitted=6; do
   page /ws/v1/cluster/metrics | grep -E "\"${count%=*}\": ?${count#*=}\b"
 done
-kill "${waiters[@]}"
+# This job's driver gets no container, so nobody can tell its mode.
+submit waiting tusk job run --mode memory -D mapreduce.job.queuename=b -D yarn.app.mapreduce.am.resource.mb=3072 wordcount /in /d
+expect_contains "$(mapred job -status "job${application#application}")" "Mode: unknown"
+kill "${waiters[@]}" "$submitter"

@@ -50,6 +50,7 @@ if wait "$submitter"; then fail "a failing job ended well"; fi
 said=$(mapred job -status "job${application#application}")
 expect_equal "$(grep -c '^Stage .*: 0 of ' <<<"$said")" "$(grep -c '^Stage ' <<<"$said")" "stages of which no task is done"
 expect_contains "$said" "Completion: 0.00"
+expect_contains "$said" "Mode: disk"
 
 expect_nothing_left
 expect_equal "$(tusk dfs -ls /out | grep -c -e killed -e taken -e failed || true)" 0 "outputs of jobs that did not end well"

@@ -98,8 +98,9 @@ int ShowStatus(JobClient& client, const yarnlite::ApplicationId& id) {
   std::printf("\nJob: %s\n", JobIdOf(id).c_str());
   std::printf("Job name: %s\n", status.name.c_str());
   if (!status.page_url.empty()) std::printf("Job Tracking URL : %s\n", status.page_url.c_str());
-  // The mode is unknown where only the ResourceManager has answered, as for another user's job.
-  if (!status.stages.empty()) std::printf("Mode: %s\n", mapreduce::JobModeName(status.mode));
+  // Only the driver knows the mode. It has not answered for a job that waits, or for another user's.
+  const bool is_from_driver = !status.stages.empty() || !status.page_url.empty();
+  std::printf("Mode: %s\n", is_from_driver ? mapreduce::JobModeName(status.mode) : "unknown");
   for (const auto& stage : status.stages) {
     // A map stage that has ended stays done when its outputs are dropped.
     const int done = stage.shuffle_map && stage.finish_ms != 0 ? stage.tasks : stage.done;
