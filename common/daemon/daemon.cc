@@ -75,11 +75,13 @@ void CloseFilesToOthers(const std::string& log_file) {
   }
 }
 
+// It is read before main, because a NameNode's other threads may change the environment.
+const char* const kReadyFile = std::getenv(kReadyFileVariable);
+
 void CreateReadyFile() {
-  const char* const path = std::getenv(kReadyFileVariable);
-  if (path == nullptr) return;
-  const std::ofstream file(path, std::ios::app);
-  if (!file) LOG_WARN("cannot report that the start is complete error={}", ErrnoError(path, errno));
+  if (kReadyFile == nullptr) return;
+  const std::ofstream file(kReadyFile, std::ios::app);
+  if (!file) LOG_WARN("cannot create the ready file error={}", ErrnoError(kReadyFile, errno));
 }
 
 // They are set before any thread starts.
