@@ -63,5 +63,7 @@ start_job second
 manage stop
 eventually 10 has_ended "$(cat "$scratch/second.pid")"
 eventually 10 has_ended "$job"
+# Without JournalNodes there is no election to wait for.
+expect_contains "$(manage start yarn 2>&1)" "until two JournalNodes run"
 manage start >/dev/null
 expect_equal "$(yarn application -list -appStates ALL | grep -owE 'SUCCEEDED|KILLED' | sort -u | xargs)" "KILLED SUCCEEDED"

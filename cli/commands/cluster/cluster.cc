@@ -183,6 +183,7 @@ class Starter {
         starting_.push_back(std::move(daemon));
       } else if (!daemon->spec().optional) {
         others_are_down_ = true;
+        if (daemon->spec().kind == "journalnode") ++journals_down_;
       }
     }
     const auto two_namenodes = std::ranges::adjacent_find(starting_, [](auto& a, auto& b) {
@@ -250,6 +251,13 @@ class Starter {
     const auto first = std::ranges::find_if(
         starting_, [](const auto& daemon) { return daemon->spec().name == kFirstManager; });
     if (first == starting_.end()) return Status::Ok();
+    if (journals_down_ > 1) {
+      std::fputs(
+          "tusk cluster: no ResourceManager becomes active until two JournalNodes run: "
+          "`tusk cluster start` starts all that are missing\n",
+          stderr);
+      return Status::Ok();
+    }
     return WaitFor(Clock::Real()->Now() + kReadyTimeout, [&] {
       if (probe_.IsActive((*first)->spec()).value_or(false)) return Status::Ok();
       return UnavailableError("the ResourceManager is not active; see " + (*first)->log_file());
@@ -319,6 +327,7 @@ class Starter {
   ClusterProbe probe_;
   Daemons starting_;
   bool others_are_down_ = false;  // They stay so, and the cluster may not become ready.
+  int journals_down_ = 0;         // Of those others.
   int64_t started_ms_ = 0;
 };
 
