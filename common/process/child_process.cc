@@ -133,6 +133,16 @@ Duration ToDuration(const timeval& time) {
 
 }  // namespace
 
+std::vector<std::string> EnvironmentWith(const std::map<std::string, std::string>& changes) {
+  std::vector<std::string> entries;
+  for (char** at = environ; *at != nullptr; ++at) {
+    const std::string entry = *at;
+    if (!changes.contains(entry.substr(0, entry.find('=')))) entries.push_back(entry);
+  }
+  for (const auto& [name, value] : changes) entries.push_back(name + "=" + value);
+  return entries;
+}
+
 StatusOr<std::unique_ptr<ChildProcess>> ChildProcess::Spawn(SpawnOptions options) {
   if (options.argv.empty()) return InvalidArgumentError("no program to start");
   Closer closer;

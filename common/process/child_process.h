@@ -9,6 +9,7 @@
 
 #include <sys/resource.h>
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -52,6 +53,9 @@ struct SpawnOptions {
   // Handed on under numbers 3, 4, ...; every other descriptor of ours is closed in the child.
   std::vector<int> pass_fds;
 };
+
+// Returns this process's environment ("NAME=value"), with the variables in `changes` added or replaced.
+std::vector<std::string> EnvironmentWith(const std::map<std::string, std::string>& changes);
 
 struct ChildUsage {
   Duration user_cpu{0};

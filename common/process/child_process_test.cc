@@ -67,6 +67,16 @@ TEST(ChildProcessTest, EnvironmentDirectoryAndPassedDescriptorsReachIt) {
   EXPECT_EQ(result.output, "blue\n" + dir.path() + "\nthrough fd 3");
 }
 
+TEST(ChildProcessTest, ChangedVariablesReplaceOursAndTheOthersStay) {
+  const std::string our_path = std::string("PATH=") + std::getenv("PATH");
+  const std::vector<std::string> added = EnvironmentWith({{"PAT", "a=b"}});
+  EXPECT_THAT(added, testing::Contains("PAT=a=b"));
+  EXPECT_THAT(added, testing::Contains(our_path));
+  const std::vector<std::string> replaced = EnvironmentWith({{"PATH", ""}});
+  EXPECT_THAT(replaced, testing::Contains("PATH="));
+  EXPECT_THAT(replaced, testing::Not(testing::Contains(our_path)));
+}
+
 TEST(ChildProcessTest, NoOtherDescriptorReachesIt) {
   TempDir dir;
   const int leaked = ::open(dir.path().c_str(), O_RDONLY);  // without O_CLOEXEC

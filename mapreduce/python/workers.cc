@@ -4,7 +4,7 @@
 
 #include <atomic>
 #include <csignal>
-#include <set>
+#include <map>
 #include <sstream>
 
 #include "common/concurrent/mutex.h"
@@ -35,16 +35,14 @@ if version == sys.argv[1]:
 
 // Equal strings have to hash alike in all workers of a program, so all get the same seed.
 std::vector<std::string> WorkerEnvironment(const TaskContext& task) {
-  std::vector<std::string> variables;
-  std::set<std::string> names;
-  const auto add_if_new = [&](const std::string& variable) {
-    if (names.insert(variable.substr(0, variable.find('='))).second) variables.push_back(variable);
-  };
-  add_if_new("PYTHONHASHSEED=0");
+  std::map<std::string, std::string> changes = {{"PYTHONHASHSEED", "0"}};
   std::istringstream given(task.Option(kEnvironmentKey).value_or(""));
-  for (std::string line; std::getline(given, line);) add_if_new(line);
-  for (char** variable = environ; *variable != nullptr; ++variable) add_if_new(*variable);
-  return variables;
+  for (std::string line; std::getline(given, line);) {
+    const size_t equals = line.find('=');
+    if (equals == std::string::npos) continue;
+    changes.emplace(line.substr(0, equals), line.substr(equals + 1));
+  }
+  return EnvironmentWith(changes);
 }
 
 }  // namespace

@@ -25,8 +25,6 @@
 #include "common/testing/slowdown.h"
 #include "tests/integration/load_client.h"
 
-extern char** environ;
-
 namespace tusk {
 namespace {
 
@@ -95,9 +93,7 @@ class KillTest {
   Status StartNamenode(const std::string& faults) {
     SpawnOptions options;
     options.argv = {settings_.namenode, "--config", settings_.conf};
-    options.environment.emplace();
-    for (char** one = environ; *one != nullptr; ++one) options.environment->emplace_back(*one);
-    if (!faults.empty()) options.environment->push_back("TUSK_FAULTS=" + faults);
+    if (!faults.empty()) options.environment = EnvironmentWith({{"TUSK_FAULTS", faults}});
     options.stdout_to = Stdio::File(settings_.log);
     options.stderr_to = Stdio::File(settings_.log);
     ASSIGN_OR_RETURN(namenode_, ChildProcess::Spawn(std::move(options)));

@@ -80,15 +80,6 @@ std::vector<std::string> Arguments(const std::string& conf_dir, const DaemonSpec
   return arguments;
 }
 
-std::vector<std::string> EnvironmentWith(const std::string& name, const std::string& value) {
-  const std::string prefix = name + "=";
-  std::vector<std::string> variables = {prefix + value};
-  for (char** variable = environ; *variable != nullptr; ++variable) {
-    if (!std::string_view(*variable).starts_with(prefix)) variables.emplace_back(*variable);
-  }
-  return variables;
-}
-
 Status RemoveIfExists(const std::string& file) {
   const Status removed = Env::Posix()->Remove(file);
   return removed.code() == Code::kNotFound ? Status::Ok() : removed;
@@ -211,7 +202,7 @@ Status LocalDaemon::Start() {
   options.stderr_to = Stdio::File(log_file_);
   options.directory = "/";
   options.new_session = true;
-  options.environment = EnvironmentWith(kReadyFileVariable, ReadyFile());
+  options.environment = EnvironmentWith({{kReadyFileVariable, ReadyFile()}});
   RETURN_IF_ERROR(RemoveIfExists(ReadyFile()));
   ASSIGN_OR_RETURN(child_, ChildProcess::Spawn(std::move(options)));
   return Env::Posix()->WriteFileAtomically(pid_file_, std::to_string(child_->pid()) + "\n");

@@ -1,26 +1,14 @@
 #include "mapreduce/rdd/operators/pipe.h"
 
-#include <unistd.h>
-
 #include <cstdio>
 
+#include "common/process/child_process.h"
 #include "mapreduce/engine/plan/task_timeout.h"
 #include "mapreduce/rdd/encoded_op.h"
 #include "mapreduce/streaming/streaming_child.h"
 
 namespace tusk::rdd {
 namespace {
-
-// Returns this process's environment, with `changes` in the place of what it has of them.
-std::vector<std::string> EnvironmentWith(const std::map<std::string, std::string>& changes) {
-  std::vector<std::string> entries;
-  for (char** at = environ; *at != nullptr; ++at) {
-    const std::string entry = *at;
-    if (!changes.contains(entry.substr(0, entry.find('=')))) entries.push_back(entry);
-  }
-  for (const auto& [name, value] : changes) entries.push_back(name + "=" + value);
-  return entries;
-}
 
 struct PipeOp final : EncodedOpOf<PipeOp> {
   static constexpr const char* kKind = "Pipe";
