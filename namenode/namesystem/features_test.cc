@@ -390,6 +390,35 @@ TEST_F(FeaturesTest, BlocksKeepTheReplicationOfASnapshotUntilItIsDeleted) {
   EXPECT_EQ(blocks_->View(block)->replication, 1);
 }
 
+TEST_F(FeaturesTest, BlocksThatAFileGetsLaterHaveItsSnapshotsReplicationAsAfterARestart) {
+  ASSERT_OK(ops::SetSnapshottable(*ns_, Super(), "/d", true));
+  const std::vector<std::string> paths = {"/d/appended", "/d/concatenated", "/d/truncated"};
+  const ExtendedBlock first = WriteFile("/d/appended", "dn", 100);
+  WriteFile("/d/concatenated", "dn", 100);
+  WriteFile("/d/truncated", "dn", 100);
+  for (const std::string& path : paths) ASSERT_OK(ops::SetReplication(*ns_, Super(), path, 3));
+  ASSERT_OK(ops::CreateSnapshot(*ns_, Super(), "/d", "s"));
+  for (const std::string& path : paths) ASSERT_OK(ops::SetReplication(*ns_, Super(), path, 1));
+
+  const BlockId moved = WriteFile("/d/more", "dn", 100).block.id;
+  ASSERT_OK(ops::Concat(*ns_, Super(), "/d/concatenated", {"/d/more"}));
+  ASSERT_OK(ops::Truncate(*ns_, Super(), "/d/truncated", 40, "c2"));
+  const BlockId copied(moved.value() + 1);
+  ASSERT_OK(ops::Append(*ns_, Super(), "/d/appended", "c1", kCreateFlagNewBlock));
+  ASSERT_OK_AND_ASSIGN(const LocatedBlock added, AddBlock("/d/appended", "c1", first).value());
+
+  const auto replications = [&] {
+    std::vector<int32_t> found;
+    for (const BlockId block : {moved, copied, added.block.block.id}) {
+      found.push_back(blocks_->View(block)->replication);
+    }
+    return found;
+  };
+  EXPECT_THAT(replications(), testing::Each(3));
+  RestartFromImage();
+  EXPECT_THAT(replications(), testing::Each(3));
+}
+
 TEST_F(FeaturesTest, AWriteIsUndoneOnlyWhileNobodyElseHasTheFile) {
   ASSERT_OK(ops::Create(*ns_, Super(), {.path = "/d/open", .client_name = "c1"}));
   EXPECT_FALSE(ops::Delete(*ns_, Super(), "/d/open", false, "c2").ok());

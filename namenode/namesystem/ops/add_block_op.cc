@@ -250,8 +250,8 @@ void Apply(const edits::AddBlock& op, NamespaceState* state, BlockChanges* chang
   SetPipeline(file, op.pipeline(), state);
   state->last_block = block.id;
   SawGenerationStamp(state, block.generation_stamp);
-  changes->push_back(
-      BlockAdded{block.ToBlock(), file->id, file->replication, PipelineOf(op.pipeline())});
+  const int32_t replication = state->directory.BlockReplication(*file);
+  changes->push_back(BlockAdded{block.ToBlock(), file->id, replication, PipelineOf(op.pipeline())});
 }
 
 std::string Describe(const edits::AddBlock& op, const NamespaceState& state) {

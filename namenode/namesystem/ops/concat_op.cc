@@ -111,7 +111,7 @@ void Apply(const edits::Concat& op, NamespaceState* state, BlockChanges* changes
   directory.SetTimes(file, op.time_ms(), -1);
   directory.SetTimes(directory.ParentOf(*file), op.time_ms(), -1);
   changes->push_back(BlocksMoved{moved, file->id});
-  changes->push_back(ReplicationChanged{std::move(moved), file->replication});
+  changes->push_back(ReplicationChanged{std::move(moved), directory.BlockReplication(*file)});
 }
 
 std::string Describe(const edits::Concat& op, const NamespaceState& state) {

@@ -136,8 +136,8 @@ void Apply(const edits::Truncate& op, NamespaceState* state, BlockChanges* chang
     copy.generation_stamp = GenerationStamp(op.copy().generation_stamp());
     directory.AddBlock(file, copy);
     SawGenerationStamp(state, copy.generation_stamp);
-    changes->push_back(
-        BlockAdded{copy.ToBlock(), file->id, file->replication, PipelineOf(op.pipeline())});
+    changes->push_back(BlockAdded{copy.ToBlock(), file->id, directory.BlockReplication(*file),
+                                  PipelineOf(op.pipeline())});
   } else {
     BlockEntry last = file->blocks.back();
     last.num_bytes = static_cast<uint64_t>(cut.last_bytes);
