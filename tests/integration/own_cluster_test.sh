@@ -5,6 +5,7 @@
 if [ -z "${OWN_NETWORK:-}" ] && unshare -n true 2>/dev/null; then OWN_NETWORK=1 exec unshare -n bash "$0"; fi
 . "$(dirname "$0")/../lib/cluster.sh"
 [ -n "${OWN_NETWORK:-}" ] && [ ! -e /etc/tusk/core-site.xml ] || skip_unless_required "needs a network namespace, and no /etc/tusk"
+command -v ip >/dev/null || skip_unless_required "a network namespace needs iproute2"
 ip link set lo up
 unset HADOOP_CONF_DIR TUSK_CONF_DIR HADOOP_HOME PYSPARK_PYTHON PYSPARK_DRIVER_PYTHON PYTHONPATH
 cluster_dirs+=("$TUSK_DATA_DIR/cluster")
