@@ -16,6 +16,14 @@ expect_equal "$({ tusk sql -e 'SELECT * FROM range(99999)' || true; } 2>errors |
 expect_failure tusk sql -e 'SELECT * FROM no_such_table'
 expect_contains "$failure" no_such_table
 python3 "$sources/tests/tables/prompts.py"
+# A program without models never pays for importing their packages. This hook is the last to run at its exit.
+cat >plain.py <<'END'
+import atexit, sys
+atexit.register(lambda: print(sorted(sys.modules.keys() & {"scipy", "tusk._ml.service"})))
+from pyspark.sql import SparkSession
+SparkSession.builder.getOrCreate().range(3).collect()
+END
+expect_equal "$("${submit[@]}" plain.py)" "[]" "needless imports"
 
 workers=2
 if deep; then workers=3; fi

@@ -106,6 +106,9 @@ class Client(core.SparkConnectClient):
             return None, {f"{kind}_result": extensions.answer(kind, self._owner, command)}, None
         return super().execute_command(command, observations)
 
+    def _cleanup_ml_cache(self) -> None:
+        """The client calls this at every exit. Models end with the process, and the command would import SciPy."""
+
     def config(self, operation: Any) -> core.ConfigResult:
         kind = operation.WhichOneof("op_type")
         asked = [(pair.key, pair.value) for pair in operation.get_with_default.pairs] or [
