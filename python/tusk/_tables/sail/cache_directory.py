@@ -91,7 +91,7 @@ class CacheDirectory:
 
 def _save(holder: calls.Address, segments: list[tuple[Entry, str]]) -> None:
     """A table that cannot be saved is computed again at its next use."""
-    with contextlib.suppress(OSError), calls.Connection(holder) as connection:
+    with contextlib.suppress(OSError):
         for entry, segment in segments:
-            connection.call("save", entry.folder, segment)
+            calls.call(holder, "save", entry.folder, segment)
             entry.unsaved.discard(segment)

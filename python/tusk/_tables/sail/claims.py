@@ -122,10 +122,9 @@ def _claimed(program: calls.Address, scan: int, task: int) -> Iterator[int]:
     host_names = [os.environ.get("NM_HOST", "localhost"), os.environ[socket_hooks.ADDRESS_VARIABLE]]
     done = 0
     try:
-        with calls.Connection(program) as connection:
-            while answer := connection.call("claim", scan, task, done, host_names):
-                yield int(answer)
-                done += 1
+        while answer := calls.call(program, "claim", scan, task, done, host_names):
+            yield int(answer)
+            done += 1
     except OSError as failure:
         raise WorkerLost(
             f"The worker {host_names[0]} cannot reach this program at {program} ({failure}): check firewalls"
