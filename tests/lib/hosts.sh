@@ -27,7 +27,8 @@ new_host() {  # NAME
   unshare -n -u -m -i -p --fork --kill-child --mount-proc bash -c "while read -r _; do :; done" \
     <"$scratch/alive" 7>&- >/dev/null 2>&1 &
   local parent=$! pid=
-  until pid=$(pgrep -P "$parent") && [ "$(readlink "/proc/$pid/ns/net")" != "$(readlink /proc/self/ns/net)" ]; do
+  # Until the child has become bash, its mounts are not yet private, and it may still fail, as it does in a chroot.
+  until pid=$(pgrep -x -P "$parent" bash); do
     alive "$parent" || return 1
     sleep 0.01
   done
@@ -36,7 +37,7 @@ new_host() {  # NAME
 
 make_hosts() {  # COUNT debian|dns
   local k other
-  [ "$(id -u)" = 0 ] && command -v ip nsenter unshare >/dev/null || { echo "SKIPPED: hosts need root and iproute2"; exit 77; }
+  [ "$(id -u)" = 0 ] && type ip nsenter unshare &>/dev/null || { echo "SKIPPED: hosts need root and iproute2"; exit 77; }
   end_hosts
   hosts=$1
   mkdir -p "$own_disk"
