@@ -70,6 +70,13 @@ refused "does not belong to staff" with alice hdfs dfs -chgrp staff /shared/copy
 expect_failure with alice hdfs dfs -get -p /shared/closed/file private
 expect_equal "$(stat -c %a private)" 600
 
+# ---- A copy has the ACL, though it cannot have the owner. The mode alone would give its group the mask's rights.
+hdfs dfs -touchz /shared/lent
+hdfs dfs -setfacl --set user::rw-,user:alice:rw-,group::---,other::--- /shared/lent
+refused "cannot change owner" with alice hdfs dfs -cp -poa /shared/lent /shared/borrowed
+acl_of() { hdfs dfs -getfacl "$1" | grep -v '^#'; }
+expect_equal "$(acl_of /shared/borrowed)" "$(acl_of /shared/lent)"
+
 # ---- The other NameNode knows the same tokens, and so does one that has restarted.
 kill_hard "$(pid_of "namenode-$first")"
 echo two | with alice hdfs dfs -appendToFile - /shared/notes

@@ -300,14 +300,14 @@ Status Transfer::Preserve(const PathItem& source, const PathItem& target) {
   if (options_.preserve_mode) {
     RETURN_IF_ERROR(fs->SetPermission(target.path, from.permission));
   }
-  // This often fails, as for an owner without a local account. A private file must stay private then.
-  if (options_.preserve_owner) {
-    RETURN_IF_ERROR(fs->SetOwner(target.path, from.owner, from.group));
-  }
   if (options_.preserve_acl && (from.flags & kHasAcl) != 0) {
     ASSIGN_OR_RETURN(const AclStatus acl, source.fs->GetAclStatus(source.path));
     RETURN_IF_ERROR(
         fs->ChangeAcl(target.path, AclChange::kSet, WholeAcl(from.permission, acl.entries)));
+  }
+  // This often fails, as for an owner without a local account, so the mode and the ACL come first.
+  if (options_.preserve_owner) {
+    RETURN_IF_ERROR(fs->SetOwner(target.path, from.owner, from.group));
   }
   // Only these paths show raw attributes, and a copy between them keeps those in any case.
   const bool raw = source.path.starts_with(kRawRoot) && target.path.starts_with(kRawRoot);
