@@ -44,6 +44,21 @@ hdfsFileInfo InfoOf(const Place& place, const FileStatus& status) {
           .mLastAccess = status.access_time_ms / 1000};
 }
 
+Status CopyAcl(const Place& from, const FileStatus& original, const Place& to) {
+  ASSIGN_OR_RETURN(const AclStatus acl, from.files->GetAclStatus(from.path));
+  return to.files->ChangeAcl(to.path, AclChange::kSet, WholeAcl(original.permission, acl.entries));
+}
+
+Status CopyAccess(const Place& from, const Place& to) {
+  ASSIGN_OR_RETURN(const FileStatus original, from.files->GetStatus(from.path));
+  ASSIGN_OR_RETURN(const FileStatus target, to.files->GetStatus(to.path));
+  const bool keeps_acl = target.is_directory() && (target.flags & kHasAcl) != 0;
+  // Where neither has an ACL, the NameNode may have them turned off.
+  const bool either_has_acl = ((original.flags | target.flags) & kHasAcl) != 0;
+  if (either_has_acl && !keeps_acl) RETURN_IF_ERROR(CopyAcl(from, original, to));
+  return to.files->SetPermission(to.path, original.permission);  // An ACL has no sticky bit.
+}
+
 // For each block of the range, the names of the hosts that have it.
 StatusOr<std::vector<std::vector<std::string>>> HostsOf(const Place& place, int64_t start,
                                                         int64_t length) {
@@ -126,15 +141,7 @@ int hdfsTuskCopyAccess(hdfsFS fs, const char* source, const char* target) {
   if (!from.ok()) return Fail(from.status());
   const auto to = Locate(fs, target);
   if (!to.ok()) return Fail(to.status());
-  const auto original = from->files->GetStatus(from->path);
-  if (!original.ok()) return Fail(original.status());
-  if ((original->flags & tusk::kHasAcl) == 0) {
-    return ZeroOrFail(to->files->SetPermission(to->path, original->permission));
-  }
-  const auto acl = from->files->GetAclStatus(from->path);
-  if (!acl.ok()) return Fail(acl.status());
-  const tusk::Acl entries = tusk::WholeAcl(original->permission, acl->entries);
-  return ZeroOrFail(to->files->ChangeAcl(to->path, tusk::AclChange::kSet, entries));
+  return ZeroOrFail(CopyAccess(*from, *to));
 }
 
 int hdfsTruncateFile(hdfsFS fs, const char* path, tOffset length) {

@@ -58,6 +58,22 @@ tusk dfs -chmod 600 /user/hive/warehouse/_catalog/secrets.json
 as_alice "${locally[@]}" --conf spark.sql.warehouse.dir=hdfs:///user/hive/warehouse "$program" alice shared_warehouse
 tusk dfs -chmod 700 /user/hive
 
+echo "== the catalog of a warehouse that is shared by an ACL has that ACL, or the default one"
+create_table() {  # USER WAREHOUSE
+  HADOOP_USER_NAME=$1 tusk sql --master local --conf "spark.sql.warehouse.dir=hdfs://$2" \
+    -e "CREATE TABLE of_$1 (n INT) USING parquet"
+}
+access_to() { tusk dfs -getfacl "$1" | grep -Ev '^# (file|owner):'; }
+tusk dfs -mkdir /by-acl /by-default-acl
+tusk dfs -chmod 1750 /by-acl /by-default-acl
+tusk dfs -setfacl -m user:alice:rwx,user:bob:rwx /by-acl
+create_table alice /by-acl
+expect_equal "$(access_to /by-acl/_catalog/default)" "$(access_to /by-acl)"
+create_table bob /by-acl
+tusk dfs -setfacl -m user:alice:rwx,default:user:bob:r-x /by-default-acl
+create_table alice /by-default-acl
+expect_contains "$(access_to /by-default-acl/_catalog/default)" $'\nuser:bob:r-x'
+
 echo "== only a user who may delete their home may overwrite it"
 overwrite_home() {  # USER
   HADOOP_USER_NAME=$1 tusk sql --master local --conf "spark.sql.warehouse.dir=hdfs:///tmp/$1" \

@@ -67,6 +67,18 @@ def shared_warehouse():
     spark.range(4).write.saveAsTable("lent", mode="overwrite")
     assert subprocess.check_output(show_acl) == acl
 
+    # A definition without an ACL must not gain readers from its folder's default ACL.
+    spark.sql("CREATE DATABASE team")
+    spark.range(3).write.saveAsTable("team.withdrawn")
+    definitions = "/user/hive/warehouse/_catalog/team"
+    definition = f"{definitions}/withdrawn.json"
+    subprocess.run(["tusk", "dfs", "-setfacl", "-m", "default:user:bob:r--", definitions], check=True)
+    subprocess.run(["tusk", "dfs", "-chmod", "640", definition], check=True)
+    show_acl = ["tusk", "dfs", "-getfacl", definition]
+    acl = subprocess.check_output(show_acl)
+    spark.sql("ALTER TABLE team.withdrawn ADD COLUMNS (note STRING)")
+    assert subprocess.check_output(show_acl) == acl
+
 
 def libhdfs():
     from pyarrow.fs import HadoopFileSystem

@@ -100,12 +100,8 @@ def as_statement_failure() -> Iterator[None]:
 def _keep_permission(old: str, new: str) -> None:
     """Altering one's table under another umask must neither hide it from other users nor show it to them."""
     before = file_systems.status(old)
-    if not before or before.owner != file_systems.user(new):
-        return
-    if new.startswith("hdfs:"):
+    if before and before.owner == file_systems.user(new):
         file_systems.copy_access(old, new)
-    else:
-        file_systems.set_permission(new, before.permission)
 
 
 class Store:
@@ -250,9 +246,9 @@ class Store:
             self._make_folders(names[:-1])
         file_systems.make_folders(folder)
         is_of_own_database = len(names) == 1 and names != ("default",)
-        if not is_of_own_database and (parent := file_systems.status(file_systems.parent(folder))):
+        if not is_of_own_database:
             with contextlib.suppress(PermissionError):  # Another user has just made it.
-                file_systems.set_permission(folder, parent.permission)
+                file_systems.copy_access(file_systems.parent(folder), folder)
 
     @contextlib.contextmanager
     def _draft(self, names: tuple[str, ...], fields: dict[str, Any], replace: bool) -> Iterator[commits.Definition]:

@@ -262,10 +262,13 @@ def set_permission(uri: str, permission: int) -> None:
     system.set_permission(path, permission)
 
 
-def copy_access(source_dfs_uri: str, target_dfs_uri: str) -> None:
-    """Copies the permission with the ACL. Alone, its group bits would give the owning group the ACL's mask."""
-    system, path = _resolve(source_dfs_uri)
-    system.copy_access(path, split_uri(target_dfs_uri)[1])
+def copy_access(source: str, target: str) -> None:
+    """Copies the permission, and in the DFS the ACL: without it, the owning group would get the mask's rights."""
+    if target.startswith("hdfs:"):
+        system, path = _resolve(source)
+        system.copy_access(path, split_uri(target)[1])
+    elif original := status(source):
+        set_permission(target, original.permission)
 
 
 def rename(source: str, target: str, replace: bool = False) -> None:
