@@ -261,7 +261,8 @@ int hdfsTuskRename(hdfsFS fs, const char* source, const char* target, int overwr
 /* Returns 1 if the user may write to the file or folder, and 0 if not. */
 int hdfsTuskMayWrite(hdfsFS fs, const char* path);
 /* Gives `target` the permission and the ACL of `source`. Both are in the DFS. A folder that has an
- * ACL already, as from its parent's default, keeps those entries. */
+ * ACL already, as from its parent's default, keeps those entries. If the NameNode has ACLs turned
+ * off, only the permission is copied. */
 int hdfsTuskCopyAccess(hdfsFS fs, const char* source, const char* target);
 /* The length that a file had when it was opened for reading. */
 tOffset hdfsTuskFileLength(hdfsFile file);

@@ -45,15 +45,16 @@ hdfsFileInfo InfoOf(const Place& place, const FileStatus& status) {
 }
 
 Status CopyAcl(const Place& from, const FileStatus& original, const Place& to) {
-  ASSIGN_OR_RETURN(const AclStatus acl, from.files->GetAclStatus(from.path));
-  return to.files->ChangeAcl(to.path, AclChange::kSet, WholeAcl(original.permission, acl.entries));
+  const StatusOr<AclStatus> acl = from.files->GetAclStatus(from.path);
+  // Files keep their ACLs when the NameNode turns them off, but it then refuses to show or set any.
+  if (!acl.ok()) return acl.status().reason() == Reason::kAcl ? Status::Ok() : acl.status();
+  return to.files->ChangeAcl(to.path, AclChange::kSet, WholeAcl(original.permission, acl->entries));
 }
 
 Status CopyAccess(const Place& from, const Place& to) {
   ASSIGN_OR_RETURN(const FileStatus original, from.files->GetStatus(from.path));
   ASSIGN_OR_RETURN(const FileStatus target, to.files->GetStatus(to.path));
   const bool keeps_acl = target.is_directory() && (target.flags & kHasAcl) != 0;
-  // Where neither has an ACL, the NameNode may have them turned off.
   const bool either_has_acl = ((original.flags | target.flags) & kHasAcl) != 0;
   if (either_has_acl && !keeps_acl) RETURN_IF_ERROR(CopyAcl(from, original, to));
   return to.files->SetPermission(to.path, original.permission);  // An ACL has no sticky bit.

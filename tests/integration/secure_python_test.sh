@@ -89,3 +89,12 @@ expect_equal "$(tusk dfs -cat '/user/bob/*')" 1
 echo "== a token is revoked during a session"
 expect_failure as_alice "${locally[@]}" "$program" alice rdds tables revocation
 expect_contains "${failure##*$'\n'}" revoked
+
+echo "== a warehouse whose ACL is left from before ACLs were turned off"
+tusk dfs -mkdir /old-acl
+tusk dfs -chmod 1777 /old-acl
+tusk dfs -setfacl -m user:bob:rwx /old-acl
+tusk cluster stop --dir "$cluster" >/dev/null
+tusk cluster start --dir "$cluster" -D dfs.namenode.acls.enabled=false >/dev/null
+create_table alice /old-acl
+expect_equal "$(tusk dfs -stat %a /old-acl/_catalog/default)" 1777
