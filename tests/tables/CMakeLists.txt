@@ -1,6 +1,6 @@
 # Each test_NAME.py here is the test tables.NAME, in which the size of an input chooses its path.
 # tables.paths.PATH takes a sample of the suites along each other path. With TUSK_DEEP, tables.NAME.PATH is a whole suite.
-set(without_queries calls commits formats imports kernels reference)
+set(without_queries calls commits formats imports kernels reference server)
 
 function(tusk_test_on_paths name suite label)
   foreach(path parquet cores workers spill)

@@ -29,8 +29,8 @@ class Signatures:
         ExpressionWriter().named(E.SailCall(name, args, D.INT), "result", relation.project.expressions.add())
         try:
             return proto_schema_to_pyspark_data_type(self._server().schema(relation))[0].dataType
-        except InternalError:  # The arguments fit Spark's parameters, but not Sail's.
-            raise refusal(f"{name}({', '.join(arg.type.simpleString() for arg in args)})") from None
+        except InternalError as error:  # The arguments fit Spark's parameters, but not Sail's.
+            raise refusal(f"{name}({', '.join(arg.type.simpleString() for arg in args)})") from error
 
     def result_type(self, name: str, args: Sequence[Expr]) -> T.DataType:
         shapes = tuple(

@@ -116,9 +116,13 @@ _FRAME = re.compile(r'^  File "(.*)", line \d+.*\n(?:    .*\n)*', re.MULTILINE)
 _NOT_THE_USERS = re.compile(r"^spark\.py$|/(pyspark|pysail|tusk_cloudpickle|tusk_spark_client)/|/tusk/(_\w+/|\w+\.py$)")
 
 
+def server_has_ended(grpc_error: Any) -> bool:
+    return grpc_error.code().name in ("UNAVAILABLE", "CANCELLED")
+
+
 def translated(grpc_error: Any) -> Exception:
     whole = grpc_error.details() or ""
-    if grpc_error.code().name in ("UNAVAILABLE", "CANCELLED"):
+    if server_has_ended(grpc_error):
         return SparkException(
             "The SQL engine has ended, most likely for lack of memory: give the machine more, or lower "
             "spark.executor.memory so that queries spill to disk sooner, and start a new SparkSession"

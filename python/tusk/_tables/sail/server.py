@@ -18,7 +18,7 @@ import threading
 import time
 import uuid
 import weakref
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any, BinaryIO
 
 from tusk._driver.settings import size
@@ -37,6 +37,7 @@ if TYPE_CHECKING:
 STOP_SECONDS = 60  # The server deletes files before it ends.
 QUERIES_PER_PROCESS = 3000
 BRIEF_CALL_SECONDS = 5
+_REMOVED_KEY = "spark.sql.execution.pandas.respectSessionTimeZone"  # It is Spark 2's, and Sail rejects it.
 _CHANNEL_OPTIONS = (
     ("grpc.max_send_message_length", -1),
     ("grpc.max_receive_message_length", -1),
@@ -101,7 +102,7 @@ class Server:
         self._channel: Any = None
         self._stub: Any = None
         self._session = str(uuid.uuid4())
-        self._settings: dict[str, str] = {}
+        self._settings: dict[str, str | None] = {}  # Those of Sail's session. None stands for an unknown value.
         self._running: dict[Any, list[Exception]] = {}  # Each query's call, with the reasons why we have ended it.
         self._workers: Workers | None = None
         self._last_use = time.monotonic()
@@ -356,23 +357,27 @@ class Server:
     def _analyze(self, **question: Any) -> Any:
         with self._turn, _translating():
             self._connect()
-            return self._stub.AnalyzePlan(self._request("AnalyzePlanRequest", **question))
+            self._synchronize(self._settings)  # Sail keeps a value that it has rejected, and then fails every call.
+            request = self._request("AnalyzePlanRequest", **question)
+            return _call_with_retry(self._stub.AnalyzePlan, request)
 
-    def _synchronize(self, settings: Mapping[str, str]) -> None:
-        import grpc
+    def _synchronize(self, settings: Mapping[str, str | None]) -> None:
+        """Gives Sail's session these settings. A key that is missing or None goes back to its default."""
+        wanted = {key: value for key, value in settings.items() if key.startswith("spark.sql.") and value is not None}
+        wanted.pop(_REMOVED_KEY, None)
+        dropped = [key for key in self._settings if key not in wanted]
+        changed = [key for key in wanted if self._settings.get(key) != wanted[key]]
+        for key in dropped + changed:
+            self._settings[key] = None  # After a failure or a Ctrl-C, Sail may have the old value or the new one.
+        if dropped:
+            self._configure(unset={"keys": dropped})
+        if changed:  # All keys are sent, because Sail validates them only in a call that sets the time zone.
+            self._configure(set={"pairs": [{"key": key, "value": value} for key, value in wanted.items()]})
+        self._settings = dict(wanted)
 
-        wanted = {key: value for key, value in settings.items() if key.startswith("spark.sql.")}
-        changes: list[dict[str, Any]] = [{"unset": {"keys": [key]}} for key in self._settings.keys() - wanted.keys()]
-        for key, value in wanted.items():
-            if self._settings.get(key) != value:
-                changes.append({"set": {"pairs": [{"key": key, "value": value}]}})
-        for change in changes:
-            try:
-                self._stub.Config(self._request("ConfigRequest", operation=change))
-            except grpc.RpcError as error:  # Sail rejects some keys that mean nothing to it.
-                if error.code() == grpc.StatusCode.UNAVAILABLE:
-                    raise
-        self._settings = wanted
+    def _configure(self, **operation: Any) -> None:
+        request = self._request("ConfigRequest", operation=operation)
+        _call_with_retry(self._stub.Config, request)
 
     def _prepare_workers(self, workers: Workers) -> None:
         """Sail asks for all of its workers only at the start of a session, so a new session brings them back."""
@@ -462,6 +467,23 @@ class Server:
             if thread in (None, call.thread):
                 reasons.append(failure)
                 call.cancel()
+
+
+def _call_with_retry(method: Callable[[Any], Any], request: Any) -> Any:
+    """Retries an idempotent call once. Its status does not tell a rejected request from a transient failure."""
+    import grpc
+
+    from tusk._tables.sail.failures import server_has_ended
+
+    try:
+        return method(request)
+    except grpc.RpcError as error:
+        if server_has_ended(error):
+            raise
+        cause = f"{error.code().name}: {error.details()!r}"
+    response = method(request)
+    print(f"warning: a call to the SQL engine failed ({cause}), but succeeded when retried", file=sys.stderr)
+    return response
 
 
 @contextlib.contextmanager

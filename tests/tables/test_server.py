@@ -1,0 +1,87 @@
+"""The program's gRPC calls to Sail's server, some of which fail on their way."""
+
+import contextlib
+import io
+import unittest
+from unittest import mock
+
+from pyspark.sql import SparkSession
+
+from tusk._tables.sail import server
+
+ZONE_KEY = "spark.sql.session.timeZone"
+
+
+class Calls(unittest.TestCase):
+    def setUp(self):
+        self.spark = SparkSession.builder.config(ZONE_KEY, "UTC").getOrCreate()
+        self.addCleanup(self.spark.stop)
+        self.spark.range(1).collect()
+        (self.server,) = [each for each in server._servers if each.alive()]
+
+    def value(self, expression):
+        return self.spark.range(1).selectExpr(expression).collect()[0][0]
+
+    @contextlib.contextmanager
+    def failing(self, method, times):
+        """Damages so many requests, which gRPC then rejects before Sail sees them. Yields the program's stderr."""
+        path = f"/spark.connect.SparkConnectService/{method}"
+        damaged = [self.server._channel.unary_unary(path, lambda request: b"\xff")] * times
+        intact = getattr(self.server._stub, method)
+
+        def call(request):
+            send = damaged.pop() if damaged else intact
+            return send(request)
+
+        with mock.patch.object(self.server._stub, method, call), contextlib.redirect_stderr(io.StringIO()) as stderr:
+            yield stderr
+
+    def test_one_failed_call_does_not_refuse_a_function(self):
+        with self.failing("AnalyzePlan", times=1) as stderr:
+            self.assertEqual(self.value("trim('0', string(id + 70))"), "7")
+        self.assertRegex(stderr.getvalue(), r"\Awarning: .*failed to decode.*\n\Z")
+
+    def test_a_refusal_keeps_its_cause(self):
+        with self.failing("AnalyzePlan", times=2), self.assertRaises(NotImplementedError) as raised:
+            self.value("trim('0', string(id))")
+        self.assertIn("failed to decode", str(raised.exception.__cause__))
+
+    def test_one_failed_call_does_not_drop_a_setting(self):
+        self.spark.conf.set(ZONE_KEY, "Asia/Seoul")
+        with self.failing("Config", times=1):
+            self.assertEqual(self.value("hour(timestamp_seconds(id))"), 9)
+
+    def test_a_query_does_not_run_without_its_settings(self):
+        self.spark.conf.set(ZONE_KEY, "Asia/Seoul")
+        with self.failing("Config", times=2), self.assertRaisesRegex(Exception, "failed to decode"):
+            self.value("hour(timestamp_seconds(id))")
+        self.assertEqual(self.value("hour(timestamp_seconds(id))"), 9)
+
+    def test_a_setting_whose_answer_was_not_awaited_can_be_set_back(self):
+        intact = self.server._stub.Config
+
+        def interrupted(request):
+            intact(request)
+            raise KeyboardInterrupt
+
+        self.spark.conf.set(ZONE_KEY, "Asia/Seoul")
+        with mock.patch.object(self.server._stub, "Config", interrupted), self.assertRaises(KeyboardInterrupt):
+            self.value("id")
+        self.spark.conf.set(ZONE_KEY, "UTC")
+        self.assertEqual(self.value("hour(timestamp_seconds(id))"), 0)
+
+    def test_a_bad_value_can_be_corrected(self):
+        key = "spark.sql.execution.arrow.useLargeVarTypes"
+        self.spark.conf.set(key, "maybe")
+        self.assertRaisesRegex(Exception, "true", self.value, "id")
+        self.spark.conf.set(key, "false")
+        self.spark.conf.set(ZONE_KEY, "Asia/Seoul")
+        self.assertEqual(self.value("hour(timestamp_seconds(id))"), 9)
+
+    def test_a_key_that_sail_rejects_is_not_sent(self):
+        self.spark.conf.set("spark.sql.execution.pandas.respectSessionTimeZone", "false")
+        self.assertEqual(self.value("id"), 0)
+
+
+if __name__ == "__main__":
+    unittest.main()
