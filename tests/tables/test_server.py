@@ -1,11 +1,13 @@
-"""The program's gRPC calls to Sail's server, some of which fail on their way."""
+"""The program's gRPC calls to Sail's server: failures, settings and results."""
 
 import contextlib
 import io
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
 from pyspark.sql import SparkSession
+from pyspark.sql.connect import proto
 
 from tusk._tables.sail import server
 
@@ -81,6 +83,21 @@ class Calls(unittest.TestCase):
     def test_a_key_that_sail_rejects_is_not_sent(self):
         self.spark.conf.set("spark.sql.execution.pandas.respectSessionTimeZone", "false")
         self.assertEqual(self.value("id"), 0)
+
+    def test_concurrent_queries_keep_their_own_settings(self):
+        """A streaming query keeps the settings with which it was started, while the program may change its own."""
+        query = proto.Relation(sql={"query": "SELECT current_timezone() AS zone"})
+
+        def zones_seen(zone):
+            seen = set()
+            for _ in range(150):
+                for batch in self.server.execute(query, {ZONE_KEY: zone}):
+                    seen.update(batch["zone"].to_pylist())
+            return seen
+
+        zones = ["UTC", "Asia/Seoul", "Europe/Paris"]
+        with ThreadPoolExecutor(len(zones)) as pool:
+            self.assertEqual(list(pool.map(zones_seen, zones)), [{zone} for zone in zones])
 
 
 if __name__ == "__main__":

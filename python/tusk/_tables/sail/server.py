@@ -376,6 +376,9 @@ class Server:
         self._settings = dict(wanted)
 
     def _configure(self, **operation: Any) -> None:
+        # Sail handles calls concurrently. A query has read its settings for certain only once its headers arrive.
+        for call in self._running.copy():
+            call.initial_metadata()
         request = self._request("ConfigRequest", operation=operation)
         _call_with_retry(self._stub.Config, request)
 
