@@ -2,8 +2,10 @@
 
 import contextlib
 import io
+import re
 import unittest
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from unittest import mock
 
 from pyspark.sql import SparkSession
@@ -98,6 +100,17 @@ class Calls(unittest.TestCase):
         zones = ["UTC", "Asia/Seoul", "Europe/Paris"]
         with ThreadPoolExecutor(len(zones)) as pool:
             self.assertEqual(list(pool.map(zones_seen, zones)), [{zone} for zone in zones])
+
+    @unittest.skipUnless(Path("/proc/self/io").exists(), "this kernel does not count written bytes")
+    def test_results_are_not_compressed(self):
+        def written_bytes():
+            counters = Path(f"/proc/{self.server._process.pid}/io").read_text()
+            return int(re.search(r"wchar: (\d+)", counters)[1])
+
+        size = 4_000_000
+        before = written_bytes()
+        self.assertEqual(len(self.value(f"repeat(string(id), {size})")), size)
+        self.assertGreater(written_bytes() - before, size // 2)
 
 
 if __name__ == "__main__":

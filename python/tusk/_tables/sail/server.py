@@ -43,6 +43,7 @@ _CHANNEL_OPTIONS = (
     ("grpc.max_receive_message_length", -1),
     ("grpc.max_metadata_size", 1 << 24),  # The text of a failure travels as metadata.
     ("grpc.absolute_max_metadata_size", 1 << 24),
+    ("grpc.compression_enabled_algorithms_bitset", 1),  # Identity only, or Sail would gzip every result.
     ("grpc.enable_http_proxy", 0),
     ("grpc.use_local_subchannel_pool", 1),  # An earlier server may have had the same path.
     ("grpc.default_authority", "localhost"),  # Sail rejects a socket's path in its place.
