@@ -110,7 +110,7 @@ step "jobs are looked at and ended"
 # Starts a job whose task waits for the file /srv/go.
 start_waiting_job() {  # OUTPUT
   rm -f "$shelf/marks/runs"
-  start node1 job chroot "$system" env -i -C /srv PATH=/usr/bin:/bin HADOOP_USER_NAME=tusk \
+  start node1 job chroot "$system" /usr/bin/env -i -C /srv PATH=/usr/bin:/bin HADOOP_USER_NAME=tusk \
     sh -c "$streaming -files wait.sh -mapper wait.sh -input /one -output $1"
   submitter=$!
   eventually 30 test -e "$shelf/marks/runs"

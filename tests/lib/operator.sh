@@ -24,7 +24,7 @@ give_system() {  # HOST BASE
 
 # Runs a line of shell as root of the host's system.
 at() {  # HOST LINE
-  on "$1" chroot "$system" env -i -C /srv PATH=/usr/sbin:/usr/bin:/sbin:/bin HADOOP_USER_NAME=tusk \
+  on "$1" chroot "$system" /usr/bin/env -i -C /srv PATH=/usr/sbin:/usr/bin:/sbin:/bin HADOOP_USER_NAME=tusk \
     DEBIAN_FRONTEND=noninteractive bash -o pipefail -ec "$2"
 }
 

@@ -54,7 +54,7 @@ bare_debian() {  # SUITE FOLDER
 inside() {
   unshare --mount --pid ${own_network:+--net} --fork --kill-child sh -ec '[ -z "$2" ] || ip link set lo up
     mount -t proc proc "$0/proc"; mount --rbind /dev "$0/dev"; mount -t sysfs sys "$0/sys"
-    exec chroot "$0" env -i -C /root HOME=/root PATH=/root/lab/bin:/usr/sbin:/usr/bin DEBIAN_FRONTEND=noninteractive \
+    exec chroot "$0" /usr/bin/env -i -C /root HOME=/root PATH=/root/lab/bin:/usr/sbin:/usr/bin DEBIAN_FRONTEND=noninteractive \
       PIP_CERT=/root/trusted.crt bash -ec "$1"' "$root" "$1"$'\nexit' "${own_network:-}"
 }
 
