@@ -69,7 +69,8 @@ Other keys below `spark.sql.execution` and `spark.sql.legacy.execution` are pass
 
 These keys below `spark.sql` have no effect: `charAsVarchar`, `readSideCharPadding`, `ansi.relationPrecedence`,
 `parquet.outputTimestampType`, `parquet.int96TimestampConversion`, `parquet.fieldId.*`, `legacy.createHiveTableByDefault`,
-`legacy.allowCreatingManagedTableUsingNonemptyLocation`, and those that only tune Spark's optimizer.
+`legacy.allowCreatingManagedTableUsingNonemptyLocation`, `execution.pandas.respectSessionTimeZone`,
+and those that only tune Spark's optimizer.
 
 ## Refused settings
 Only the default of these keys is accepted, and only `false` for the remaining keys below `spark.sql.legacy`.
