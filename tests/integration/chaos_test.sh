@@ -34,6 +34,16 @@ expect_contains "$(cat "$scratch/healed")" "all daemons running"
 tusk cluster status --dir "$cluster" >/dev/null || fail "not all daemons run after heal"
 runs datanode-2 || fail "heal left a DataNode paused"
 
+# Heal waits for a daemon that starts slowly, and reports one that cannot start. The others of its target keep running.
+tusk chaos kill yarn >/dev/null
+# All but the ResourceManager refuse to start, because they do not have this fault point.
+TUSK_FAULTS=resourcemanager.start.before_admin_port=delay:1s expect_failure tusk chaos heal yarn
+expect_contains "$failure" "has ended"
+admin_address=$(conf_value yarn.resourcemanager.admin.address)
+: <"/dev/tcp/${admin_address/://}" || fail "heal returned before the ResourceManager listened"
+tusk chaos heal yarn >/dev/null
+tusk cluster status --dir "$cluster" >/dev/null || fail "not all daemons run after heal"
+
 tusk chaos slow datanode-127.0.10.2 >/dev/null
 eventually 5 eval '! runs datanode-2'
 # It runs a tenth of the time, and polling at fixed intervals can miss that again and again.

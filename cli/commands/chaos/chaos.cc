@@ -49,6 +49,16 @@ bool HasOwnDisk(const std::string& dir, const std::string& cluster) {
          inside.st_dev != outside.st_dev;
 }
 
+// Waits for the daemon's ports, but not for the cluster, which may have other faults on purpose.
+Status StartUnlessRunning(LocalDaemon& daemon) {
+  if (daemon.Running()) return Status::Ok();
+  RETURN_IF_ERROR(daemon.CheckPorts());
+  RETURN_IF_ERROR(daemon.Start());
+  RETURN_IF_ERROR(AwaitDaemons({&daemon}, [&] { return daemon.CheckReady().ok(); }));
+  daemon.Release();
+  return Status::Ok();
+}
+
 }  // namespace
 
 StatusOr<Chaos> Chaos::Of(const std::string& dir) {
@@ -282,14 +292,13 @@ StatusOr<Lines> Chaos::Heal(const std::string& target) {
   }
   if (bytes > 0) done.push_back(std::to_string(bytes) + " changed bytes were restored");
   if (!all) {
+    Status first_error;
     for (LocalDaemon& daemon : daemons) {
-      if (!daemon.Running()) {
-        RETURN_IF_ERROR(daemon.CheckPorts());
-        RETURN_IF_ERROR(daemon.Start());
-        daemon.Release();
-      }
+      const Status started = StartUnlessRunning(daemon);
+      if (first_error.ok()) first_error = started;
       done.push_back(daemon.spec().name + " runs" + ProcessText(daemon));
     }
+    RETURN_IF_ERROR(first_error);
     return done;
   }
   if (!any_runs) {

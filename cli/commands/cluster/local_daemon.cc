@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdio>
 #include <filesystem>
 #include <sstream>
 #include <thread>
@@ -22,6 +23,7 @@ namespace tusk::cli {
 namespace {
 
 constexpr Duration kKillWait = std::chrono::seconds(10);
+constexpr Duration kStartWait = std::chrono::seconds(30);
 
 // Waits until the process has ended.
 bool WaitForEnd(const ProcessInfo& process, Duration timeout) {
@@ -285,6 +287,21 @@ Status LocalDaemon::EndContainers() const {
 void LocalDaemon::Release() {
   if (child_ != nullptr) child_->Detach();
   child_.reset();
+}
+
+Status AwaitDaemons(const std::vector<LocalDaemon*>& started,
+                    const std::function<bool()>& is_ready) {
+  const Deadline deadline = Deadline::After(kStartWait);
+  while (!is_ready()) {
+    for (LocalDaemon* const daemon : started) RETURN_IF_ERROR(daemon->CheckStarted());
+    if (deadline.passed()) {
+      std::fprintf(stderr, "warning: the %s is not ready yet; see its log, or run `tusk doctor`\n",
+                   started.back()->spec().name.c_str());
+      break;
+    }
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
+  return Status::Ok();
 }
 
 Status StopAll(const std::vector<std::unique_ptr<LocalDaemon>>& daemons) {

@@ -6,9 +6,11 @@
 // Fails:   a daemon that ends while it starts is told with its exit code and the end of its log.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "cli/commands/cluster/cluster_layout.h"
 #include "common/base/clock.h"
@@ -78,6 +80,11 @@ class LocalDaemon {
 
 // Where the daemons' programs stand: beside this one. nullopt when it is not built.
 std::optional<std::string> FindDaemonProgram(const std::string& program);
+
+// Waits until `is_ready`, and fails if one of `started` exits meanwhile. After 30 s it only warns
+// about the last of them, which may be slow for a good reason, such as a NameNode's large image.
+Status AwaitDaemons(const std::vector<LocalDaemon*>& started,
+                    const std::function<bool()>& is_ready);
 
 // How long a daemon may take to stop before it is killed.
 inline constexpr Duration kStopGrace = std::chrono::seconds(10);

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
-#include <functional>
-#include <thread>
 
 #include "cli/commands/cluster/site_files.h"
 #include "client/file_system.h"
@@ -18,30 +16,12 @@
 namespace tusk::cli {
 namespace {
 
-constexpr Duration kSiteStartTimeout = std::chrono::seconds(30);
-
 bool DfsTakesWrites(const Configuration& conf) {
   const auto dfs = FileSystem::Connect(conf);
   if (!dfs.ok() || (*dfs)->protocol() == nullptr) return false;
   const auto live = (*dfs)->protocol()->GetDatanodeReport(DatanodeReportType::kLive);
   if (!live.ok() || live->empty() || live->front().last_block_report_ms == 0) return false;
   return !(*dfs)->protocol()->SetSafeMode(SafeModeAction::kGet, false).value_or(true);
-}
-
-// Fails if a daemon exits. One that is only slow, such as a NameNode with a large image, keeps running.
-Status AwaitDaemons(const std::vector<LocalDaemon*>& started,
-                    const std::function<bool()>& is_ready) {
-  const Deadline deadline = Deadline::After(kSiteStartTimeout);
-  while (!is_ready()) {
-    for (LocalDaemon* const daemon : started) RETURN_IF_ERROR(daemon->CheckStarted());
-    if (deadline.passed()) {
-      std::fprintf(stderr, "warning: the %s is not ready yet; see its log, or run `tusk doctor`\n",
-                   started.back()->spec().name.c_str());
-      break;
-    }
-    std::this_thread::sleep_for(std::chrono::milliseconds(10));
-  }
-  return Status::Ok();
 }
 
 }  // namespace
