@@ -6,15 +6,15 @@
 start_cluster --workers 4 -D dfs.replication=3 -D dfs.blocksize=2m \
   -D dfs.namenode.heartbeat.recheck-interval=1000
 open_writer="$TUSK_BIN/../tests/open_writer --conf $HADOOP_CONF_DIR"
-head -c 32000000 /dev/urandom >"$scratch/file"
+head -c 8000000 /dev/urandom >"$scratch/file"
 
-# The file, 400 KB at a time, until $scratch/quick is there; the rest at once.
+# Writes 400 KB at a time until $scratch/quick is there, however long the restarts take, and then two more blocks.
 slowly() {
-  local i
-  for i in $(seq 0 79); do
-    dd if="$scratch/file" bs=400000 skip="$i" count=1 status=none
-    [ -e "$scratch/quick" ] || sleep "${slowdown}e-1"  # The file must outlast the restarts.
+  until [ -e "$scratch/quick" ]; do
+    head -c 400000 /dev/urandom
+    sleep "${slowdown}e-1"
   done
+  head -c 4200000 /dev/urandom
 }
 # Both writers have got further by a block or two.
 newest_block() { find "$cluster"/workers -name 'blk_*' -printf '%f\n' | sed 's/^blk_\([0-9]*\).*/\1/' | sort -n | tail -n 1; }
@@ -26,8 +26,8 @@ stop_softly() {  # PID: SIGTERM, as an administrator does
 
 # A rolling restart of all DataNodes, then of the NameNode, under two writers.
 rm -f "$scratch/quick"
-slowly | tusk dfs -put - /rolling 2>"$scratch/err1" & first=$!
-slowly | tusk dfs -put - /rolling2 2>"$scratch/err2" & second=$!
+slowly | tee "$scratch/rolling" | tusk dfs -put - /rolling 2>"$scratch/err1" & first=$!
+slowly | tee "$scratch/rolling2" | tusk dfs -put - /rolling2 2>"$scratch/err2" & second=$!
 for worker in 1 2 3 4; do
   stop_softly "$(pid_of datanode-$worker)"
   tusk cluster start --dir "$cluster" >/dev/null
@@ -39,7 +39,7 @@ touch "$scratch/quick"
 wait "$first" || { cat "$scratch/err1"; fail "a write did not survive the rolling restart"; }
 wait "$second" || { cat "$scratch/err2"; fail "a write did not survive the rolling restart"; }
 for path in /rolling /rolling2; do
-  tusk dfs -cat $path | cmp - "$scratch/file" || fail "$path differs from what was written"
+  tusk dfs -cat $path | cmp - "$scratch$path" || fail "$path differs from what was written"
 done
 
 # The whole cluster stops in mid-write, once in order and once by a power cut of all processes.
@@ -60,7 +60,7 @@ for how in softly hard; do
   tusk cluster start --dir "$cluster" >/dev/null
   expect_equal "$($open_writer recover "/stopped-$how" 60)" 7300001 "what was flushed before the cluster stopped $how"
   tusk dfs -cat "/stopped-$how" | cmp - <(head -c 7300001 "$scratch/file")
-  tusk dfs -cat /rolling | cmp - "$scratch/file"
+  tusk dfs -cat /rolling | cmp - "$scratch/rolling"
 done
 
 well() {
