@@ -2,6 +2,7 @@
 # The graph on a job's page names the operators of each kind of program as it was written, and the
 # page of a failed job leads to a log that tells why.
 # TIMEOUT: 120 s
+# ALONE: it judges how soon a driver registers.
 . "$(dirname "$0")/../lib/cluster.sh"
 . "$(dirname "$0")/../lib/python.sh"
 
@@ -92,7 +93,7 @@ for key in yarn.resourcemanager.webapp.address mapreduce.jobhistory.webapp.addre
   [[ $list != *">log</a>"* ]] || fail "a link to a log that does not exist: $list"
 done
 # A driver beside its user registers at once. A report that the ResourceManager holds would cost each of them a second.
-if compares_figures; then
+if judges_times; then
   awk -F '[ :]' '{ now = $2 * 3600 + $3 * 60 + $4 }
     /application submitted/ { submitted = now; jobs++ }
     /master registered/ && jobs > 3 && now - submitted < 1 { quick = 1 }
