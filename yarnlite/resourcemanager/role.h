@@ -56,7 +56,7 @@ class ResourceManagerRole {
     std::function<int64_t()> free_bytes;  // of the log's disk
     // An empty scheduler that puts `epoch` into its container ids.
     std::function<std::unique_ptr<Scheduler>(int64_t epoch)> make_scheduler;
-    // After each change of role. All NodeManagers have to register again.
+    // After each change of role. NodeManagers that the core does not know have to register again.
     std::function<void()> on_change;
   };
 

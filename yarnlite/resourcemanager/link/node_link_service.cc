@@ -12,6 +12,10 @@ namespace {
 constexpr size_t kMaxWaiting = size_t{256} << 20;
 constexpr size_t kMaxEarly = 10'000;
 
+void AskToRegisterAgain(GrpcStream* stream) {
+  stream->Close(UnavailableError("the ResourceManager has changed its role, register again"));
+}
+
 }  // namespace
 
 struct NodeLinkService::Session {
@@ -107,7 +111,9 @@ void NodeLinkService::Register(Session* session, const GrpcStreamPtr& stream,
   }
   core_->RegisterNode(registration, rack, session->id,
                       [this, stream, id = session->id](StatusOr<NodeAccepted> accepted) {
-                        if (accepted.status().reason() == Reason::kStandby) return;
+                        if (accepted.status().reason() == Reason::kStandby) {
+                          return LeaveUnanswered(id);
+                        }
                         if (!accepted.ok()) {
                           stream->Close(accepted.status());
                           return;
@@ -129,6 +135,17 @@ void NodeLinkService::Register(Session* session, const GrpcStreamPtr& stream,
     if (early.empty()) return core_->NodeGone(registration.id, session->id, leaving);
     for (const NodeMessage& message : early) Take(*session, stream, message);
   }
+}
+
+void NodeLinkService::LeaveUnanswered(NodeSession session) {
+  MutexLock lock(mu_);
+  const auto it = streams_.find(session);
+  if (it == streams_.end()) return;
+  it->second.unanswered = true;
+  if (!it->second.role_changed) return;
+  const GrpcStreamPtr stream = it->second.stream;
+  lock.Unlock();
+  AskToRegisterAgain(stream.get());
 }
 
 void NodeLinkService::Take(const Session& session, const GrpcStreamPtr& stream,
@@ -163,15 +180,16 @@ void NodeLinkService::Closed(Session* session) {
   core_->NodeGone(node, session->id, leaving);
 }
 
-void NodeLinkService::HangUp() {
+void NodeLinkService::RoleChanged(bool active) {
   std::vector<GrpcStreamPtr> streams;
   {
     MutexLock lock(mu_);
-    for (const auto& [session, to] : streams_) streams.push_back(to.stream);
+    for (auto& [session, to] : streams_) {
+      to.role_changed = true;
+      if (to.unanswered || !active) streams.push_back(to.stream);
+    }
   }
-  for (const GrpcStreamPtr& stream : streams) {
-    stream->Close(UnavailableError("the ResourceManager has changed its role, register again"));
-  }
+  for (const GrpcStreamPtr& stream : streams) AskToRegisterAgain(stream.get());
 }
 
 void NodeLinkService::Send(NodeSession session, NodeCommand command) {

@@ -35,9 +35,10 @@ class NodeLinkService final : public NodeLink {
   // rack.
   void Stop() { guard_.Stop(); }
 
-  // Ends all streams, so that their nodes register again. A standby leaves a registration unanswered
-  // until then, and so the nodes hear of a failover at once.
-  void HangUp() EXCLUDES(mu_);
+  // Ends streams, so that their nodes register again. A standby leaves a registration unanswered
+  // until then, and so the nodes hear of a failover at once. A new standby ends all streams. A new
+  // active one ends only the unanswered ones: its core has taken nodes since its term began.
+  void RoleChanged(bool active) EXCLUDES(mu_);
 
   void Send(NodeSession session, NodeCommand command) override EXCLUDES(mu_);
 
@@ -48,6 +49,8 @@ class NodeLinkService final : public NodeLink {
     GrpcStreamPtr stream;
     std::deque<std::string> waiting;
     size_t waiting_bytes = 0;
+    bool unanswered = false;    // The core was a standby when the node registered.
+    bool role_changed = false;  // since the registration arrived
   };
 
   StreamHandler Accept(const GrpcCaller& caller) EXCLUDES(mu_);
@@ -58,6 +61,8 @@ class NodeLinkService final : public NodeLink {
   // Enters the node, and then takes what it has said meanwhile.
   void Register(Session* session, const GrpcStreamPtr& stream, const NodeRegistration& registration,
                 const std::string& rack) EXCLUDES(mu_);
+  // Leaves the stream to the next change of role, or ends it if it has just missed one.
+  void LeaveUnanswered(NodeSession session) EXCLUDES(mu_);
   void Take(const Session& session, const GrpcStreamPtr& stream, const NodeMessage& message)
       EXCLUDES(mu_);
   void Closed(Session* session) EXCLUDES(mu_);

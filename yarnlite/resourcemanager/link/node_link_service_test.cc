@@ -51,6 +51,7 @@ class TestNode {
     for (std::string& piece : ToPieces(Encode(words))) stream_->Send(std::move(piece));
   }
   ToNode Hear() { return *heard_.Pop(); }
+  bool IsClosedWithin(Duration limit) { return closed_.WaitFor(limit); }
 
  private:
   GrpcChannel channel_;
@@ -135,6 +136,38 @@ TEST_F(NodeLinkServiceTest, ANodeThatLeavesWhileItsRackIsLookedUpDoesNotComeToLi
   EXPECT_TRUE(Eventually(seconds(20), [&] { return racks_.Find("127.0.0.1").has_value(); }));
   link_.Stop();
   EXPECT_EQ(core_.Metrics().node_managers, 0);
+}
+
+TEST_F(NodeLinkServiceTest, ANodeThatRegistersAsATermBeginsKeepsItsStreamUntilTheTermEnds) {
+  TestNode node(server_->port(), secret_, &pool_);
+  node.Register("127.0.0.2");
+  EXPECT_TRUE(std::holds_alternative<NodeAccepted>(node.Hear()));
+  link_.RoleChanged(/*active=*/true);
+  EXPECT_FALSE(node.IsClosedWithin(std::chrono::milliseconds(100)));
+  core_.EndTerm();
+  link_.RoleChanged(/*active=*/false);
+  EXPECT_TRUE(node.IsClosedWithin(seconds(20)));
+}
+
+TEST_F(NodeLinkServiceTest, AStandbyKeepsANodeWaitingUntilItBecomesActive) {
+  core_.EndTerm();
+  TestNode node(server_->port(), secret_, &pool_);
+  node.Register("127.0.0.2");
+  EXPECT_TRUE(Eventually(seconds(20), [&] { return racks_.Find("127.0.0.2").has_value(); }));
+  EXPECT_FALSE(node.IsClosedWithin(std::chrono::milliseconds(100)));
+  link_.RoleChanged(/*active=*/true);
+  EXPECT_TRUE(node.IsClosedWithin(seconds(20)));
+}
+
+TEST_F(NodeLinkServiceTest, ANodeDoesNotWaitForAChangeOfRoleThatOvertookItsRegistration) {
+  core_.EndTerm();
+  TestNode slow(server_->port(), secret_, &pool_);
+  slow.Register("127.0.0.1");
+  EXPECT_TRUE(Eventually(
+      seconds(20), [&] { return std::filesystem::exists(dir_.File("racks.asked-127.0.0.1")); }));
+  link_.RoleChanged(/*active=*/true);
+  Answer();
+  EXPECT_TRUE(slow.IsClosedWithin(seconds(20)));
 }
 
 }  // namespace

@@ -208,7 +208,7 @@ struct ResourceManagerServer::Parts {
                  },
              .on_change =
                  [this] {
-                   link.HangUp();
+                   link.RoleChanged(role.active());
                    gate.RoleChanged();
                  }}),
         gate(options.peers,
