@@ -320,13 +320,39 @@ class FormatsTest(unittest.TestCase):
             with mock.patch("tusk._tables.formats.streams.FIRST_BLOCK_BYTES", step):
                 self.assertEqual(self.outcome(format, splits), expected, (SEED, data, options))
 
+    def test_an_orc_decimal_of_too_many_digits_is_damage(self):
+        format, schema = self.format("orc", {"compression": "none"}), T.StructType().add("d", T.DecimalType(38, 7))
+        data = self.write(format, schema, pa.table({"d": pa.array([1], pa.decimal128(38, 7))})).read_bytes()
+        self.assertEqual(self.table(format, self.splits([data])).num_rows, 1)
+        damaged = data.replace(bytes([0x28, 38, 0x30, 7]), bytes([0x28, 39, 0x30, 7]))  # Each follows its field's tag.
+        for given in (None, schema):
+            with self.assertRaisesRegex(OUR_ERRORS, "CANNOT_READ_FILE_FOOTER.*39 digits"):
+                self.table(format, self.splits([damaged]), given)
+
+    def test_a_parquet_footer_that_contradicts_itself_does_not_abort_the_program(self):
+        if pa.cpp_version_info.major < 22:
+            self.skipTest("older versions do not notice these contradictions")
+        format, schema = self.format("parquet"), T.StructType().add("a", "integer").add("b", "string")
+        data = self.write(format, schema, pa.table({"a": pa.array([1, None], pa.int32()), "b": ["x", "y"]})).read_bytes()
+        # The schema's entry for the first column, in Thrift: its type, whether it is optional, and its name.
+        entry = b"\x15\x02\x25\x02\x18\x01a"
+        as_required = data.replace(entry, b"\x15\x02\x25\x00\x18\x01a")
+        as_long = data.replace(entry, b"\x15\x04\x25\x02\x18\x01a")
+        for file, kind, is_plain in ((data, pa.int32(), True), (as_required, pa.int32(), False), (as_long, pa.int64(), False)):
+            splits = self.splits([file])
+            self.assertEqual("a" in format.footer(splits[0], pa.schema({"a": kind})).plain_columns, is_plain)
+            self.assertEqual(self.table(format, splits, schema, [1])["b"].to_pylist(), ["x", "y"])
+        for step in (100, len(data)):
+            with self.assertRaisesRegex(OUR_ERRORS, f"FAILED_READ_FILE.*{self.folder}"):
+                self.table(format, self.splits([as_required], step=step))
+
     def test_damaged_files_give_rows_or_one_line(self):
         schema, table = self.sample(FLAT)
         for name, options in [(name, {}) for name in ("csv", "json", "parquet", "orc", "avro")] + [
             ("csv", {"multiLine": "true", "inferSchema": "true"}),
             ("json", {"multiLine": "true", "compression": "gzip"}),
         ]:
-            if name == "orc" and pa.cpp_version_info.major < 22:
+            if name == "orc" and pa.cpp_version_info.major < 24:
                 continue  # Its reader may crash, as docs/install.md says.
             format = self.format(name, options)
             path = self.write(format, schema, table)

@@ -16,6 +16,8 @@ import numpy as np
 import pyarrow as pa
 import pyarrow.compute as pc
 import pyarrow.orc
+from google.protobuf.empty_pb2 import Empty
+from google.protobuf.unknown_fields import UnknownFieldSet
 from pyspark.sql import types as T
 
 from tusk._tables.errors import refusal
@@ -26,6 +28,8 @@ from tusk._tables.formats.time_columns import INSTANT, WALL_CLOCK
 
 _NOTE = b"spark.sql.catalyst.type"
 _CODECS = ("none", "snappy", "zlib", "zstd", "lz4")
+# Numbers of fields in ORC's Protobuf messages: FileTail.footer, Footer.types and Type.precision.
+_FOOTER, _TYPES, _PRECISION = 2, 4, 5
 
 
 def _machine_zone() -> tzinfo | None:
@@ -48,6 +52,20 @@ def _leaf_type(field: pa.Field) -> T.DataType:
     if note == b"timestamp_ntz":
         return T.TimestampNTZType()
     return T.TimestampType() if pa.types.is_timestamp(field.type) else typed_files.plain_type(field.type)
+
+
+def _field_values(message: bytes, number: int, kind: type) -> list:
+    fields = UnknownFieldSet(Empty.FromString(message))
+    return [field.data for field in fields if field.field_number == number and isinstance(field.data, kind)]
+
+
+def _check_precisions(orc: pyarrow.orc.ORCFile) -> None:
+    """Arrow aborts the process when it makes a schema with a decimal of too many digits."""
+    footer = b"".join(_field_values(orc.reader.serialized_file_tail(), _FOOTER, bytes))
+    for stored_type in _field_values(footer, _TYPES, bytes):
+        for precision in _field_values(stored_type, _PRECISION, int):
+            if precision > 38:
+                raise pa.ArrowInvalid(f"A decimal has {precision} digits, and the most is 38.")
 
 
 def _stored_field(field: pa.Field) -> pa.Field:
@@ -104,6 +122,7 @@ class OrcFormat(Format):
         with streams.opened(split) as raw, _WatchedFile(raw) as file:
             try:
                 orc = pyarrow.orc.ORCFile(file)
+                _check_precisions(orc)
             except (pa.ArrowException, OSError) as failure:
                 raise typed_files.not_of_format(split.uri, "ORC", failure) from None
             try:

@@ -12,6 +12,8 @@ from typing import NamedTuple
 import pyarrow as pa
 import pyarrow.parquet as pq
 
+from tusk._tables.formats import parquet_chunks
+
 # Parquet has one kind of string. Writers note only how they have held it in memory.
 _AS_WRITTEN = {pa.string_view(): pa.string(), pa.large_string(): pa.string()}
 _FLOATS = ("FLOAT", "DOUBLE")
@@ -32,11 +34,19 @@ def examine(parquet: pq.ParquetFile, target: pa.Schema, has_old_calendar: bool) 
     plain = {name for name in plain if spellings[name.lower()] == 1}
     if any(group.sorting_columns for group in groups):
         plain.clear()  # Sail would take the order of each row group for that of the file.
+    try:
+        parquet_chunks.check_entries(parquet, plain)
+    except (OSError, pa.ArrowException):
+        plain.clear()  # Our reader reports the damage if a query needs that column.
     for index, path in enumerate(parquet.reader.column_paths):
         if path[0] not in plain:
             continue
         leaf = parquet.schema.column(index)
-        statistics = [group.column(index).statistics for group in groups]
+        chunks = [group.column(index) for group in groups]
+        if any(chunk.physical_type != leaf.physical_type for chunk in chunks):
+            plain.remove(path[0])  # The statistics of such a damaged entry would abort the process.
+            continue
+        statistics = [chunk.statistics for chunk in chunks]
         if leaf.physical_type in _FLOATS:
             is_plain = len(path) == 1 and not _looks_constant(statistics)  # Only a whole column can be masked.
         elif leaf.physical_type == "INT96" or has_old_calendar and leaf.logical_type.type in ("DATE", "TIMESTAMP"):

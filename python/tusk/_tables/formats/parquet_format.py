@@ -15,7 +15,7 @@ from pyspark.sql import types as T
 from tusk._tables import task_limits
 from tusk._tables.errors import analysis_error, refusal
 from tusk._tables.files import file_systems
-from tusk._tables.formats import columns, parquet_footers, streams, typed_files, udts
+from tusk._tables.formats import columns, parquet_chunks, parquet_footers, streams, typed_files, udts
 from tusk._tables.formats.base import FileWriter, Format, RunOnSplits, Split
 from tusk._tables.formats.options import Options
 
@@ -153,17 +153,25 @@ def stated_schema(text: bytes, uri: str) -> T.StructType | None:
     raise refusal(f"A column of a user-defined type, as in {uri},")
 
 
-def _batches(parquet: pq.ParquetFile, split: Split, names: list[str]) -> Iterator[pa.RecordBatch]:
-    # Columns are chosen by number, because Arrow takes a name with a dot for a path into a struct.
-    leaves = [index for index, path in enumerate(parquet.reader.column_paths) if path[0] in names]
+def _row_groups(parquet: pq.ParquetFile, split: Split) -> Iterator[int]:
+    """Gives the numbers of those that have rows and begin within the split."""
+    is_whole_file = split.start == 0 and split.length >= split.file_size
+    if not is_whole_file:
+        parquet_chunks.check_entries(parquet, [path[0] for path in parquet.reader.column_paths[:1]])
     for index in range(parquet.num_row_groups):
         group = parquet.metadata.row_group(index)
         if not group.num_rows or not group.num_columns:
             continue
+        offset = 0 if is_whole_file else max(group.column(0).data_page_offset, 0)
         # A file that was replaced since its listing may be longer. The last split takes the rest.
-        offset = min(group.column(0).data_page_offset, split.file_size - 1)
-        if not split.start <= offset < split.start + split.length:
-            continue
+        if split.start <= min(offset, split.file_size - 1) < split.start + split.length:
+            yield index
+
+
+def _batches(parquet: pq.ParquetFile, split: Split, names: list[str]) -> Iterator[pa.RecordBatch]:
+    leaves = parquet_chunks.leaves_of(parquet, names)
+    for index in _row_groups(parquet, split):
+        group = parquet.metadata.row_group(index)
         if leaves:
             rows = group.num_rows * 4 * streams.BLOCK_BYTES // max(group.total_byte_size, 1)
             rows = max(1, min(rows, typed_files.BATCH_ROWS))
