@@ -83,6 +83,7 @@ YarnCluster::~YarnCluster() {
     ADD_FAILURE() << "a sanitizer reports something: " << entry.path().filename();
   }
   if (!testing::Test::HasFailure()) return;
+  std::cerr << "--- last log lines\n";  // scripts/test_report.py shows what precedes this line.
   for (const auto& entry : std::filesystem::directory_iterator(dir_.path())) {
     if (entry.path().extension() != ".log") continue;
     std::cerr << "---- " << entry.path().filename() << "\n"
