@@ -4,11 +4,15 @@
 #include <linux/ethtool.h>
 #include <linux/sockios.h>
 #include <net/if.h>
+#include <poll.h>
 #include <sys/ioctl.h>
 
 #include <algorithm>
+#include <csignal>
+#include <cstdlib>
 #include <cstring>
 
+#include "common/base/log.h"
 #include "common/base/text.h"
 
 namespace tusk {
@@ -112,7 +116,35 @@ bool MeansLoopback(const std::string& host) {
   return host == "localhost" || IsLoopbackText(host);
 }
 
+// Whether `host` is beyond loopback, and this machine has no route to it yet.
+bool LacksNetworkFor(const HostPort& host) {
+  const std::string way = AddressTowards(host);
+  if (!way.empty() && !IsLoopbackText(way)) return false;
+  const auto addresses = Resolve(host);
+  // A name may stay unknown for good, such as that of a lost master of a pair.
+  if (!addresses.ok()) return OutsideAddresses(InterfacesUp()).empty();
+  return !std::ranges::all_of(*addresses, [](const SocketAddress& one) { return IsLoopback(one); });
+}
+
+// Lets the blocked stop signals end the process meanwhile: the daemon has nothing to close yet.
+void SleepUnlessStopped() {
+  constexpr timespec kInterval{.tv_sec = 1, .tv_nsec = 0};
+  sigset_t none;
+  sigemptyset(&none);
+  ::ppoll(nullptr, 0, &kInterval, &none);
+}
+
 }  // namespace
+
+void WaitForNetworkIfAsked(const HostPort& host) {
+  const char* const value = std::getenv("TUSK_WAIT_FOR_NETWORK");
+  const bool asked = value != nullptr && std::string_view(value) == "1";
+  if (!asked || IsAnyHost(host.host) || !LacksNetworkFor(host)) return;
+  LOG_WARN("waiting for the network: this machine has no route to {}", host.host);
+  FlushLogs();
+  while (LacksNetworkFor(host)) SleepUnlessStopped();
+  LOG_INFO("the network is up");
+}
 
 bool IsAnyHost(std::string_view host) {
   return host.empty() || host == "0.0.0.0" || host == "::";
@@ -159,6 +191,7 @@ StatusOr<std::vector<Listener>> ListenOnEach(const HostPort& where, const Listen
 }
 
 OwnHost OwnHost::Find(std::string name, const HostPort& peer) {
+  WaitForNetworkIfAsked(IsAnyHost(peer.host) ? HostPort{name, 0} : peer);
   OwnHost own;
   own.given_ = IsAnyHost(name) ? LocalHostName() : std::move(name);
   own.name_ = own.given_;

@@ -30,12 +30,18 @@ StatusOr<std::vector<Listener>> ListenOnEach(const HostPort& where,
 // True for "", "0.0.0.0" and "::": every address of the machine.
 bool IsAnyHost(std::string_view host);
 
+// With TUSK_WAIT_FOR_NETWORK=1, blocks until this machine has a route to `host`. At boot the network
+// may come up later than a daemon, which would then listen only on loopback for good.
+// Call it before the daemon has anything to close: a stop signal ends the process meanwhile.
+void WaitForNetworkIfAsked(const HostPort& host);
+
 // What a daemon tells others about where it is.
 class OwnHost {
  public:
   // `name`: as configured; empty: the machine's own. When it leads to no address that others reach,
   // the way to `peer` (the master that the daemon reports to) shows one. Without either it is a
   // loopback address: nothing is opened to a network that nobody named.
+  // It begins with WaitForNetworkIfAsked, for `peer` or else for `name`.
   static OwnHost Find(std::string name, const HostPort& peer = {});
 
   // Leads others here: the name, or the address where the name would lead them astray.

@@ -36,6 +36,8 @@ OwnHost FindOwnHost(const QuorumAddress& quorum) {
   HostPort other;
   for (const std::string& node : quorum.journal_nodes) {
     const HostPort address = ParseHostPort(node, kDefaultPort).value();
+    // Without the network no name would be this machine's.
+    if (node == quorum.journal_nodes.front()) WaitForNetworkIfAsked(address);
     if (ListenOnEach({address.host, 0}).ok()) {
       name = address.host;
     } else {
