@@ -214,7 +214,17 @@ int Dispatch(const CommandTable& table, const Caller& caller, Invocation invocat
   return kExitUsage;
 }
 
+// Commands start processes in other folders, which must find the same token file.
+void MakeTokenFileAbsolute() {
+  const char* const path = std::getenv("HADOOP_TOKEN_FILE_LOCATION");
+  if (path == nullptr || *path == '\0') return;
+  std::error_code error;
+  const std::filesystem::path absolute = std::filesystem::absolute(path, error);
+  if (!error) ::setenv("HADOOP_TOKEN_FILE_LOCATION", absolute.c_str(), 1);
+}
+
 int Main(int argc, char** argv) {
+  MakeTokenFileAbsolute();
   const Caller caller = CalledAs(argv[0]);
   std::vector<std::string> words(argv + 1, argv + argc);
   // Tusk's scripts do not hide a program that the user has already, unless they are called by their path.

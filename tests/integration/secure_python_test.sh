@@ -86,8 +86,13 @@ expect_equal "$(as_alice "${hive[@]}")" alice
 overwrite_home bob
 expect_equal "$(tusk dfs -cat '/user/bob/*')" 1
 
-echo "== a token is revoked during a session"
-expect_failure as_alice "${locally[@]}" "$program" alice rdds tables revocation
+echo "== a relative path of the token file, though the job is submitted from another folder"
+echo 'print("submitted")' >plain.py
+expect_equal "$(HADOOP_TOKEN_FILE_LOCATION=alice.token tusk submit --deploy-mode cluster plain.py)" submitted
+
+echo "== a token is replaced, and revoked, during a session"
+expect_failure as_alice "${locally[@]}" "$program" alice rdds tables new_login revocation
+expect_contains "$failure" "in revocation"
 expect_contains "${failure##*$'\n'}" revoked
 
 echo "== a warehouse whose ACL is left from before ACLs were turned off"

@@ -1,10 +1,12 @@
 """secure_program.py USER STEP...: uses a secure cluster, as whose USER it is logged in. See secure_python_test.sh."""
 
+import contextlib
 import os
 import subprocess
 import sys
 import uuid
 
+from py4j.protocol import Py4JJavaError
 from pyspark.sql import SparkSession
 
 from tusk._tables.sail import server
@@ -109,11 +111,29 @@ def streams():
     assert spark.read.parquet(f"{folder}/copy").count() == 100
 
 
+def as_administrator(*words):
+    environment = {name: value for name, value in os.environ.items() if name != "HADOOP_TOKEN_FILE_LOCATION"}
+    subprocess.run(["tusk", *words], env=environment, check=True)
+
+
+def new_login():
+    """As in a notebook, the process outlives its token, and its next session uses the new one."""
+    global spark, context
+    as_administrator("token", "revoke", USER)
+    as_administrator("token", "issue", USER, os.environ["HADOOP_TOKEN_FILE_LOCATION"])
+    with contextlib.suppress(Py4JJavaError):
+        while True:  # An open connection is closed within seconds.
+            spark.read.parquet(f"{folder}/table").collect()
+    spark.stop()
+    spark = SparkSession.builder.getOrCreate()
+    context = spark.sparkContext
+    assert spark.read.parquet(f"{folder}/table").count() == 100
+
+
 def revocation():
     """It ends with the error of the first query that is refused."""
     table = spark.read.parquet(f"{folder}/table")
-    of_administrator = {name: value for name, value in os.environ.items() if name != "HADOOP_TOKEN_FILE_LOCATION"}
-    subprocess.run(["tusk", "token", "revoke", USER], env=of_administrator, check=True)
+    as_administrator("token", "revoke", USER)
     while True:
         table.collect()
 

@@ -18,6 +18,7 @@ VARIABLE = "TUSK_TABLES_DFS"
 LOCAL_ADDRESS_KEY = "dfs.client.local.interfaces"
 SECURE_MODE_KEY = "tusk.security.enabled"
 TOKEN_FILE_KEY = "tusk.security.token.file"
+TOKEN_FILE_VARIABLE = "HADOOP_TOKEN_FILE_LOCATION"
 _NAMENODE_PORT = 8020
 # These name files of the program's machine. A task has its container's token instead.
 LOGIN_FILE_KEYS = [TOKEN_FILE_KEY, "tusk.cluster.secret.file", "tusk.tls.authority.file"]
@@ -44,6 +45,8 @@ class DfsSettings(NamedTuple):
     user: str
     home: str  # The program's installation.
     keys: dict[str, str]  # They override the site files.
+    # Clients are cached by their settings and keep their token. So a session after `tusk login` gets new clients.
+    login_modified_ns: int = 0
 
     def is_secure(self) -> bool:
         return self.keys.get(SECURE_MODE_KEY, "").strip().lower() == "true"
@@ -106,8 +109,16 @@ def encode(get: Callable[[str, str], str], login: str = "") -> str:
     keys = {name: value for name in names if (value := get(name, ""))}
     settings = DfsSettings(_user(), home(), keys)
     if login and settings.is_secure():
-        settings = settings._replace(user=login)
+        settings = settings._replace(user=login, login_modified_ns=_login_modified_ns(keys))
     return json.dumps(settings)
+
+
+def _login_modified_ns(keys: dict[str, str]) -> int:
+    """Returns 0 for a login without a token file."""
+    try:
+        return os.stat(os.environ.get(TOKEN_FILE_VARIABLE) or keys.get(TOKEN_FILE_KEY, "")).st_mtime_ns
+    except OSError:
+        return 0
 
 
 def decode(value: str) -> DfsSettings:

@@ -10,17 +10,16 @@ from tusk._tables.files import dfs_settings
 
 REFRESH_SECONDS = 600  # A login's token has at least an hour left.
 CHECK_SECONDS = 10
-_LOCATION_VARIABLE = "HADOOP_TOKEN_FILE_LOCATION"
 _COPY_VARIABLE = "TUSK_STOCK_TOKEN_FILE"  # Tusk's own clients ignore this file: see common/rpc/login.cc.
 
 
 def variables(dfs: dfs_settings.DfsSettings, folder: str) -> dict[str, str]:
     """Returns what a Sail process's environment needs. A login without a file gets one in the private `folder`."""
-    if not dfs.is_secure() or os.environ.get(_LOCATION_VARIABLE):
+    if not dfs.is_secure() or os.environ.get(dfs_settings.TOKEN_FILE_VARIABLE):
         return {}
     if configured := dfs.keys.get(dfs_settings.TOKEN_FILE_KEY):
-        return {_LOCATION_VARIABLE: configured}
-    return dict.fromkeys((_LOCATION_VARIABLE, _COPY_VARIABLE), os.path.join(folder, "tokens"))
+        return {dfs_settings.TOKEN_FILE_VARIABLE: configured}
+    return dict.fromkeys((dfs_settings.TOKEN_FILE_VARIABLE, _COPY_VARIABLE), os.path.join(folder, "tokens"))
 
 
 def keep_current() -> None:
