@@ -106,7 +106,7 @@ std::string RandomNonce() {
 Status WrongPasswordError() {
   return UnauthenticatedError(
       "the token's password does not fit its identifier: it is damaged or belongs to another "
-      "cluster, so get a new one",
+      "cluster, so get a new one; if that fails too, two machines have different cluster secrets",
       Reason::kInvalidToken);
 }
 

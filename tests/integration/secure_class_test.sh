@@ -57,6 +57,11 @@ refused "used or has expired" as_root node2 'tusk setup worker node1' <<<"$code"
 expect_equal "$(as_root node2 'stat -c "%U %a" /etc/tusk/cluster.secret')" "tusk 600"
 refused "is not this machine" as_root node2 'tusk setup master'
 
+echo "a worker that has the replicas of another cluster"
+as_root node2 'sed -i s/^clusterID=/\&other-/ /var/lib/tusk/data/current/VERSION'
+refused "/var/lib/tusk/data holds the replicas of another cluster" as_root node2 'tusk setup worker'
+quietly as_root node2 'mv /var/lib/tusk/data /var/lib/tusk/old-data; tusk setup worker'
+
 echo "students"
 printf '%s\n' 'Name;Username' 'Ann Müller;ann' 'Bo Chen;bo' >"$shelf/roster.csv"
 as_root node1 'tusk users add roster.csv --quota 384m'  # The lowest that it accepts.
@@ -111,7 +116,9 @@ restart_and_log_in() {
 }
 for host in node1 node2; do as_root $host 'tusk setup secure --encrypt'; done
 restart_and_log_in
-for host in node1 node2; do as_root $host "printf '%064d\n' 7 >/etc/tusk/cluster.secret"; done
+as_root node2 "printf '%064d\n' 7 >/etc/tusk/cluster.secret"
+refused "cluster secret is not the master's" as_root node2 'tusk setup worker'
+for host in node1 node2; do as_root $host "printf '%064d\n' 8 >/etc/tusk/cluster.secret"; done
 expect_contains "$(as_root node2 'tusk doctor || true')" "lacks the authority of the present cluster secret"
 refused "is of an earlier secret" as_root node1 'tusk users renew --all'
 restart_and_log_in
@@ -124,4 +131,15 @@ refused "/srv/missing.pem is missing" as_root node1 'tusk setup master --encrypt
 as_root node1 'umask 077; echo certificate >/srv/missing.pem'
 refused "or unreadable" as_root node1 'tusk setup master --encrypt'
 as_student ann 'hdfs dfs -cat text'
+
+echo "a worker of a NameNode that runs under another account"
+as_root node1 'hdfs dfs -chown hadoop /; systemctl stop tusk-namenode; useradd hadoop; chown -R hadoop /var/lib/tusk/name
+  install -o hadoop -m 600 /etc/tusk/cluster.secret /tmp/secret'
+start node1 namenode chroot "$system" setpriv --reuid hadoop --regid hadoop --clear-groups /srv/tusk/bin/tusk-namenode \
+  --config /etc/tusk -D tusk.cluster.secret.file=/tmp/secret -D tusk.tls.certificate.file= \
+  -D tusk.log.dir= -D tusk.namenode.audit.log.file=
+expect_contains "$(as_root node2 'tusk setup worker')" "This machine is a worker"
+eventually 60 as_student ann 'hdfs dfs -cat text'
+as_root node1 'chown hadoop /etc/tusk/cluster.secret'
+for role in master worker; do refused "cluster.secret belongs to hadoop" as_root node1 "tusk setup $role"; done
 at_finish=("${at_finish[@]:1}")

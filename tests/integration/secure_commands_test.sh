@@ -82,6 +82,7 @@ said=$(findings)
 expect_contains "$said" "homes in the snapshot /.snapshot/open"
 head -c 500 logins/ann.tusk >short.tusk
 refused "cut short" as_student tusk login short.tusk
+refused "logins cannot be read (Is a directory)" as_student tusk login logins
 said=$(as_student tusk --config "$HADOOP_CONF_DIR" login logins/ann.tusk 2>&1)
 [[ $said != *warning* ]] || fail "$said"
 expect_equal "$(as_student hdfs dfs -cat old)" kept

@@ -28,6 +28,8 @@ class LoginFile:
             texts = [fields["user"], fields["authority"], *fields["keys"].values()]
             if fields["format"] == _FORMAT and all(isinstance(text, str) for text in texts):
                 return LoginFile(fields["user"], base64.b64decode(fields["token"]), fields["keys"], fields["authority"])
+        except OSError as error:
+            raise OSError(f"{path} cannot be read ({error.strerror}): name your NAME.tusk") from None
         except (AttributeError, KeyError, RecursionError, TypeError, ValueError):
             pass  # The parser's words could quote the token.
         raise ValueError(f"{path} is cut short, or no login file: copy NAME.tusk again from the administrator")

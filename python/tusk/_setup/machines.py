@@ -18,7 +18,6 @@ from tusk._setup.cluster import Cluster, CommandError
 _USUAL_REPLICATION = 3
 
 _HERE = Cluster(services.CONFIGURATION, services.ACCOUNT)
-_SECRET_KEY = "tusk.cluster.secret.file"
 _SECRET_BYTES = 32
 _JOIN_PORT = 9870
 _START_SECONDS = 120
@@ -53,7 +52,7 @@ def set_up_master(address: str | None, workers: int | None, encrypt: bool) -> No
         workers = workers or _USUAL_REPLICATION
         keys["dfs.replication"] = str(min(workers, _USUAL_REPLICATION))
     site_files.update(_HERE.folder, keys)
-    if not Path(_HERE.setting(_SECRET_KEY)).exists():
+    if not Path(_HERE.setting(site_files.SECRET_KEY)).exists():
         _store_secret(f"{secrets.token_hex(_SECRET_BYTES)}\n".encode())
     if is_new:
         services.run_as_daemons("namenode", "-D", "tusk.log.level=warn", "-format", "-nonInteractive")
@@ -85,7 +84,7 @@ def set_up_worker(master: str | None) -> None:
         authority.write(_HERE)
     site_files.update(_HERE.folder, {"tusk.nodemanager.container-executor": str(helper)})
     services.restart(["datanode", "nodemanager"], "worker")
-    _wait_for("datanode", lambda: _lists_this_machine(_HERE.run("dfsadmin", "-report", "-live")))
+    _wait_for_datanode()
     _wait_for("nodemanager", lambda: _lists_this_machine(_HERE.run("yarn", "node", "-list")))
     print(f"This machine is a worker of {_master_host(_HERE)}.")
 
@@ -103,8 +102,8 @@ def write_security_keys(cluster: Cluster, encrypt: bool) -> None:
     if (cluster.folder.parent / "cluster.xml").exists():
         raise ValueError("`tusk cluster` has made this cluster: stop it, and start it with --secure or --encrypt")
     existing = site_files.read(cluster.folder)
-    if _SECRET_KEY not in existing:
-        raise ValueError(f"the site files in {cluster.folder} name no secret: set {_SECRET_KEY}")
+    if site_files.SECRET_KEY not in existing:
+        raise ValueError(f"the site files in {cluster.folder} name no secret: set {site_files.SECRET_KEY}")
     keys = dict(site_files.SECURE_KEYS)
     if encrypt:
         keys.update(site_files.encryption_keys(existing))
@@ -121,10 +120,13 @@ def _master_host(cluster: Cluster) -> str:
 
 
 def _join_address(cluster: Cluster) -> str:
-    for key, value in site_files.read(cluster.folder).items():
-        if key.startswith("dfs.namenode.http-address"):
-            return value.strip().replace("0.0.0.0:", f"{_master_host(cluster)}:").removesuffix(f":{_JOIN_PORT}")
-    return _master_host(cluster)
+    """Of a pair it prefers the NameNode on this machine, since the other may be down."""
+    master = _master_host(cluster)
+    keys = site_files.read(cluster.folder)
+    values = [value.strip() for key, value in keys.items() if key.startswith("dfs.namenode.http-address")]
+    namenodes = [value.replace("0.0.0.0:", f"{master}:") for value in values]
+    local = [address for address in namenodes if addresses.is_own(address.partition(":")[0])]
+    return [*local, *namenodes, master][0].removesuffix(f":{_JOIN_PORT}")
 
 
 def _address_keys(address: str | None) -> dict[str, str]:
@@ -160,7 +162,7 @@ def _needs_formatting() -> bool:
 
 
 def _store_secret(secret: bytes) -> None:
-    files.replace(Path(_HERE.setting(_SECRET_KEY)), secret, files.PRIVATE, services.account_ids())
+    files.replace(Path(_HERE.setting(site_files.SECRET_KEY)), secret, files.PRIVATE, services.account_ids())
 
 
 def _join(master: str) -> None:
@@ -185,6 +187,32 @@ def _join(master: str) -> None:
         )
 
 
+def _wait_for_datanode() -> None:
+    """A DataNode stays listed after it has stopped, so only a further heartbeat shows that the new process works."""
+    seen: set[tuple[str, ...]] = set()
+
+    def has_sent_heartbeat() -> bool:
+        entries = filter(_lists_this_machine, _live_datanodes().split("\n\n"))
+        contacts = re.findall(r"^Last contact: .*", "\n".join(entries), re.MULTILINE)
+        if contacts:
+            seen.add(tuple(contacts))
+        return len(seen) > 1
+
+    _wait_for("datanode", has_sent_heartbeat)
+
+
+def _live_datanodes() -> str:
+    """Only a superuser gets this report. A NameNode that was set up by hand may run under another account than ours."""
+    report = ("dfsadmin", "-report", "-live")
+    try:
+        return _HERE.run(*report)
+    except CommandError as error:
+        if "Access denied" not in str(error):
+            raise
+    owner_of_root = _HERE.run("dfs", "-stat", "%u", "/").strip()
+    return Cluster(_HERE.folder, owner_of_root).run(*report)
+
+
 def _lists_this_machine(report: str) -> bool:
     hosts = re.findall(r"^(?:Name:)?\s*([\w.-]+):\d+\s", report, re.MULTILINE)
     return any(map(addresses.is_own, hosts))
@@ -194,10 +222,32 @@ def _wait_for(daemon: str, is_ready: Callable[[], object]) -> None:
     deadline = time.monotonic() + _START_SECONDS
     reason = "it has not registered"
     while time.monotonic() < deadline:
+        if not services.is_running(daemon):
+            raise ChildProcessError(_why_it_has_ended(daemon))
         try:
             if is_ready():
                 return
         except CommandError as error:
             reason = str(error)
+        if "different cluster secrets" in reason:
+            raise PermissionError(
+                "this machine's cluster secret is not the master's: copy that, or join again with a new code"
+            )
         time.sleep(_POLL_SECONDS)
-    raise TimeoutError(f"the {daemon} is not ready ({reason}): see `sudo tusk doctor` and {services.LOGS}/{daemon}.log")
+    raise TimeoutError(f"the {daemon} is not ready ({reason}): {_where_to_look(daemon)}")
+
+
+def _why_it_has_ended(daemon: str) -> str:
+    error = services.last_error(daemon)
+    if "Incompatible clusterIDs" in error:
+        folders = _HERE.setting("dfs.datanode.data.dir")
+        return (
+            f"{folders} holds the replicas of another cluster: once that cluster can do without them, "
+            "move them away and run `sudo tusk setup worker`, which needs no new code"
+        )
+    cause = f" ({error})" if error else ""
+    return f"the {daemon} has exited{cause}: {_where_to_look(daemon)}"
+
+
+def _where_to_look(daemon: str) -> str:
+    return f"see `sudo tusk doctor` and {services.LOGS}/{daemon}.log"

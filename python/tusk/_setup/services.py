@@ -8,11 +8,12 @@ import re
 import shutil
 import stat
 import subprocess
+from collections import deque
 from collections.abc import Sequence
 from pathlib import Path
 
 from tusk import _installation
-from tusk._setup import cluster, files, isolation, units
+from tusk._setup import cluster, files, isolation, site_files, units
 
 ACCOUNT = "tusk"
 CONFIGURATION = Path("/etc/tusk")
@@ -22,6 +23,7 @@ LOGS = Path("/var/log/tusk")
 _SOCKETS = Path("/run/tusk")
 _UNITS = Path("/etc/systemd/system")
 _PACKAGES_HOME = Path("/usr/lib/tusk")
+_LAST_LINES = 5
 
 
 def prepare_machine() -> None:
@@ -29,6 +31,7 @@ def prepare_machine() -> None:
     if os.geteuid() != 0:
         raise PermissionError("this needs root: run it with sudo")
     _check_installation()
+    _check_not_set_up_by_hand()
     os.umask(0o022)
     _add_account()
     for folder, mode in {STATE: 0o755, LOGS: 0o750, _SOCKETS: 0o755}.items():
@@ -76,7 +79,7 @@ def run_as_daemons(*words: str, check: bool = True) -> str:
 def restart(daemons: Sequence[str], role: str) -> None:
     """Starts the daemons with their present configuration, and at each boot if systemd runs."""
     _check_tls_files(daemons[0])
-    if Path("/run/systemd/system").is_dir():
+    if _has_systemd():
         _restart_units([f"tusk-{daemon}" for daemon in daemons])
         return
     for daemon in reversed(daemons):
@@ -84,6 +87,28 @@ def restart(daemons: Sequence[str], role: str) -> None:
     for daemon in daemons:
         run_as_daemons("--daemon", "start", daemon)
     print(f"systemd does not run here: after each boot, start the daemons by `sudo tusk setup {role}`.")
+
+
+def is_running(daemon: str) -> bool:
+    """One that has failed, and that systemd is about to start again, does not count."""
+    if _has_systemd():
+        return subprocess.run(["systemctl", "is-active", f"tusk-{daemon}"], stdout=subprocess.DEVNULL).returncode == 0
+    return "is running" in run_as_daemons("--daemon", "status", daemon, check=False)
+
+
+def last_error(daemon: str) -> str:
+    """Returns the message of an error among the last lines of the daemon's log, or ""."""
+    log = LOGS / f"{daemon}.log"
+    if not log.exists():
+        return ""
+    with log.open(errors="replace") as lines:
+        end = "".join(deque(lines, _LAST_LINES))
+    errors = re.findall(r"^\S+ \S+ E \S+ \S+ (.*)", end, re.MULTILINE)
+    return errors[-1] if errors else ""
+
+
+def _has_systemd() -> bool:
+    return Path("/run/systemd/system").is_dir()
 
 
 def _check_tls_files(daemon: str) -> None:
@@ -121,6 +146,17 @@ def _check_installation() -> None:
             raise PermissionError(f"{path} is closed to the daemons' account: {cure}")
     if not re.fullmatch(r"[\w./+@-]+", _programs()):
         raise ValueError(f"{_programs()} has a character that systemd would interpret: {cure}")
+
+
+def _check_not_set_up_by_hand() -> None:
+    """Daemons under our account could read neither the secret nor the replicas of another."""
+    secret = Path(site_files.read(CONFIGURATION).get(site_files.SECRET_KEY, "").strip())
+    if not secret.is_file() or secret.owner() in ("root", ACCOUNT):
+        return
+    raise ValueError(
+        f"{secret} belongs to {secret.owner()}: if the daemons run under that account, use `sudo tusk setup secure` "
+        f"instead and restart them yourself; otherwise give the file to {ACCOUNT} with chown"
+    )
 
 
 def _add_account() -> None:

@@ -12,6 +12,7 @@ from tusk._setup import files
 NAMES = ("core-site.xml", "hdfs-site.xml", "yarn-site.xml", "mapred-site.xml")
 AUTHORITY = "ca.pem"
 AUTHORITY_KEY = "tusk.tls.authority.file"
+SECRET_KEY = "tusk.cluster.secret.file"
 
 # cli/commands/cluster/site_files.cc explains these, and sets them on one machine.
 SECURE_KEYS = {"tusk.security.enabled": "true", "hadoop.security.authentication": "SIMPLE"}
