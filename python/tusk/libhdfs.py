@@ -7,6 +7,7 @@ import os
 from tusk._environment import variable_set
 from tusk._installation import home
 from tusk._tables.native_libraries import load_with_openssl
+from tusk.errors import PySparkRuntimeError
 
 __all__ = ["load"]
 
@@ -19,7 +20,15 @@ def load() -> None:
     """
     from pyarrow.fs import HadoopFileSystem
 
-    libraries = os.path.join(home(), "lib")
+    try:
+        libraries = os.path.join(home(), "lib")
+    except PySparkRuntimeError:
+        if "CONTAINER_ID" not in os.environ:
+            raise
+        raise PySparkRuntimeError(
+            "a task does not know where Tusk is installed on its worker: instead of calling tusk.libhdfs.load(), "
+            "set ARROW_LIBHDFS_DIR and JAVA_HOME by spark.executorEnv, as docs/other-projects.md says"
+        ) from None
     # pyarrow first asks the loader for the bare name, which finds a library that is loaded already.
     load_with_openssl(os.path.join(libraries, "native/libhdfs.so"))
     with variable_set("JAVA_HOME", os.path.join(libraries, "no-jvm")):
