@@ -85,6 +85,7 @@ done
 start_cluster --workers 2 -D dfs.replication=1 -D dfs.blocksize=1m
 seq 100 999 | tusk dfs -put - /lines
 printf 'aaaabbbbcccc' | tusk dfs -put - /records
+expect_equal "$("$scratch/programs/attributes" /attributes)" "abcd 10 blue 2 2" attributes
 for mode in disk memory; do
   tusk job run --mode $mode "$scratch/programs/shelves" /lines /records "/$mode" 2>"$scratch/err" ||
     { cat "$scratch/err"; fail "shelves does not run in $mode mode"; }

@@ -1,7 +1,7 @@
 cmake_minimum_required(VERSION 3.25)
 project(released CXX)
 find_package(Tusk 0.1 REQUIRED)
-foreach(program shelves routes ledger)
+foreach(program shelves routes ledger attributes)
   add_executable(${program} ${program}.cc)
   target_link_libraries(${program} PRIVATE Tusk::tusk)
 endforeach()
