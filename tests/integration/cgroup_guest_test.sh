@@ -4,18 +4,8 @@
 # TIMEOUT: 900 s
 . "$(dirname "$0")/../lib/cluster.sh"
 . "$(dirname "$0")/../lib/packages.sh"
-[ -n "${TUSK_DEEP:-}" ] || { echo "SKIPPED: it runs with TUSK_DEEP=1"; exit 77; }
-[ "$(id -u) $(uname -m)" = "0 x86_64" ] || skip_unless_required "the guest is built by root on x86-64"
-
-kernel=$TUSK_BUILD_DIR/guest-kernel
-if [ ! -s "$kernel" ] || ! hash qemu-system-x86_64 busybox systemctl 2>/dev/null; then
-  quietly apt-get update
-  quietly env DEBIAN_FRONTEND=noninteractive apt-get install -y --no-upgrade --no-install-recommends qemu-system-x86 busybox systemd
-  image=$(apt-cache depends linux-image-cloud-amd64 | awk '$1 == "Depends:" { print $2 }')
-  quietly env -C "$scratch" apt-get download "$image"
-  dpkg-deb --fsys-tarfile "$scratch"/linux-image-*.deb | tar -xO --wildcards './boot/vmlinuz-*' >"$scratch/kernel"
-  mv "$scratch/kernel" "$kernel"
-fi
+. "$(dirname "$0")/../lib/guest.sh"
+install_guest_tools
 
 umask 022
 root=$scratch/root
@@ -50,8 +40,5 @@ for target in sysinit basic; do echo '[Unit]' >"$units/$target.target"; done
 printf '%s\n' '[Service]' ExecStart=/steps 'ExecStopPost=/bin/poweroff -f' StandardOutput=tty >"$units/steps.service"
 (cd "$root" && find . | busybox cpio -o -H newc) >"$scratch/initrd"
 
-options='console=ttyS0 quiet panic=-1 mitigations=off rdinit=/lib/systemd/systemd systemd.unit=steps.service'
-timeout 800 qemu-system-x86_64 -accel tcg -cpu max -m 1536 -nodefaults -display none -serial stdio -no-reboot \
-  -kernel "$kernel" -initrd "$scratch/initrd" -append "$options systemd.default_standard_output=tty" </dev/null |
-  tee "$scratch/console"
-grep -q '^all steps passed' "$scratch/console" || fail "the guest's steps"
+boot_guest 'rdinit=/lib/systemd/systemd systemd.unit=steps.service systemd.default_standard_output=tty' \
+  -m 1536 -initrd "$scratch/initrd"
