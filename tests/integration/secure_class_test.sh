@@ -142,4 +142,8 @@ expect_contains "$(as_root node2 'tusk setup worker')" "This machine is a worker
 eventually 60 as_student ann 'hdfs dfs -cat text'
 as_root node1 'chown hadoop /etc/tusk/cluster.secret'
 for role in master worker; do refused "cluster.secret belongs to hadoop" as_root node1 "tusk setup $role"; done
+as_root node1 'chown 54321 /etc/tusk/cluster.secret'
+for command in "setup master" "users revoke ann"; do
+  refused "user id 54321, which has no account" as_root node1 "tusk $command"
+done
 at_finish=("${at_finish[@]:1}")

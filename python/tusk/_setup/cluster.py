@@ -7,6 +7,7 @@ import subprocess
 from pathlib import Path
 
 from tusk import _installation
+from tusk._setup import site_files
 
 # These would make a command act as somebody else.
 _IDENTITY_VARIABLES = ("HADOOP_TOKEN_FILE_LOCATION", "HADOOP_USER_NAME", "HADOOP_PROXY_USER")
@@ -18,6 +19,17 @@ class CommandError(OSError):
 
 def program() -> str:
     return os.path.join(_installation.home(), "bin/tusk")
+
+
+def owner_of_secret(secret: Path) -> str:
+    """Raises ValueError if that user id has no name here, as after a restore from another machine."""
+    try:
+        return secret.owner()
+    except KeyError:
+        raise ValueError(
+            f"{secret} belongs to user id {secret.stat().st_uid}, which has no account here: "
+            "give it to the daemons' account with chown"
+        ) from None
 
 
 class Cluster:
@@ -36,10 +48,10 @@ class Cluster:
     def as_superuser(self) -> Cluster:
         if not self.is_on("tusk.security.enabled"):
             raise ValueError(f"the cluster of {self.folder} is not secure: see `tusk setup secure --help`")
-        secret = self.setting("tusk.cluster.secret.file")
+        secret = self.setting(site_files.SECRET_KEY)
         if not os.access(secret, os.R_OK):
             raise PermissionError(f"{self.folder} names no secret that you can read: run this with sudo on the master")
-        return Cluster(self.folder, Path(secret).owner())
+        return Cluster(self.folder, owner_of_secret(Path(secret)))
 
     def run(self, *words: str | Path, input_text: str = "") -> str:
         """Returns the output of `tusk WORDS`."""

@@ -8,7 +8,6 @@ import re
 import shutil
 import stat
 import subprocess
-from collections import deque
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -24,6 +23,7 @@ _SOCKETS = Path("/run/tusk")
 _UNITS = Path("/etc/systemd/system")
 _PACKAGES_HOME = Path("/usr/lib/tusk")
 _LAST_LINES = 5
+_LAST_BYTES = 64 * 1024
 
 
 def prepare_machine() -> None:
@@ -101,8 +101,10 @@ def last_error(daemon: str) -> str:
     log = LOGS / f"{daemon}.log"
     if not log.exists():
         return ""
-    with log.open(errors="replace") as lines:
-        end = "".join(deque(lines, _LAST_LINES))
+    with log.open("rb") as file:
+        file.seek(max(0, log.stat().st_size - _LAST_BYTES))
+        lines = file.readlines()
+    end = b"".join(lines[-_LAST_LINES:]).decode(errors="replace")
     errors = re.findall(r"^\S+ \S+ E \S+ \S+ (.*)", end, re.MULTILINE)
     return errors[-1] if errors else ""
 
@@ -151,10 +153,13 @@ def _check_installation() -> None:
 def _check_not_set_up_by_hand() -> None:
     """Daemons under our account could read neither the secret nor the replicas of another."""
     secret = Path(site_files.read(CONFIGURATION).get(site_files.SECRET_KEY, "").strip())
-    if not secret.is_file() or secret.owner() in ("root", ACCOUNT):
+    if not secret.is_file():
+        return
+    owner = cluster.owner_of_secret(secret)
+    if owner in ("root", ACCOUNT):
         return
     raise ValueError(
-        f"{secret} belongs to {secret.owner()}: if the daemons run under that account, use `sudo tusk setup secure` "
+        f"{secret} belongs to {owner}: if the daemons run under that account, use `sudo tusk setup secure` "
         f"instead and restart them yourself; otherwise give the file to {ACCOUNT} with chown"
     )
 
