@@ -27,7 +27,7 @@ expect_job() {  # OUTPUT
 
 expect_class_works() {  # OUTPUT
   eventually as_student 'hdfs dfs -cat text'
-  [ "$(cat /tmp/last)" = "to be or not to be" ]
+  [ "$(as_student 'hdfs dfs -cat text')" = "to be or not to be" ]
   expect_job "$1"
   yarn node -list | grep '^ *10.0.2.15:8041'
   { HADOOP_TOKEN_FILE_LOCATION=/root/bo.token hdfs dfs -ls / 2>&1 || true; } | grep -q revoked
