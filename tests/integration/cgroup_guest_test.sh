@@ -40,5 +40,5 @@ for target in sysinit basic; do echo '[Unit]' >"$units/$target.target"; done
 printf '%s\n' '[Service]' ExecStart=/steps 'ExecStopPost=/bin/poweroff -f' StandardOutput=tty >"$units/steps.service"
 (cd "$root" && find . | busybox cpio -o -H newc) >"$scratch/initrd"
 
-boot_guest 'rdinit=/lib/systemd/systemd systemd.unit=steps.service systemd.default_standard_output=tty' \
+boot_guest 800 'rdinit=/lib/systemd/systemd systemd.unit=steps.service systemd.default_standard_output=tty' \
   -m 1536 -initrd "$scratch/initrd"

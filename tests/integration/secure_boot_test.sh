@@ -27,6 +27,6 @@ quietly mke2fs -t ext4 -d "$root" "$scratch/disk" 8G
 
 # This kernel has the drivers for NVMe and ext4 built in, so it needs no initrd.
 for step in set_up after_shutdown after_power_cut; do
-  boot_guest "root=/dev/nvme0n1 rw systemd.setenv=STEP=$step" -m 4096 -smp 2 \
+  boot_guest 1500 "root=/dev/nvme0n1 rw systemd.setenv=STEP=$step" -m 4096 -smp 2 \
     -drive "file=$scratch/disk,format=raw,if=none,id=disk" -device nvme,drive=disk,serial=1
 done

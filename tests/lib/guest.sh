@@ -17,10 +17,10 @@ install_guest_tools() {
   mv "$scratch/kernel" "$kernel"
 }
 
-# Runs the guest until it powers off. It must have printed "all steps passed".
-boot_guest() {  # KERNEL_OPTIONS [OPTION OF QEMU...]
-  timeout 1500 qemu-system-x86_64 -accel tcg -cpu max -nodefaults -display none -serial stdio -no-reboot \
-    -kernel "$kernel" -append "console=ttyS0 quiet panic=-1 mitigations=off $1" "${@:2}" </dev/null |
+# Runs the guest until it powers off, for at most SECONDS. It must have printed "all steps passed".
+boot_guest() {  # SECONDS KERNEL_OPTIONS [OPTION OF QEMU...]
+  timeout "$1" qemu-system-x86_64 -accel tcg -cpu max -nodefaults -display none -serial stdio -no-reboot \
+    -kernel "$kernel" -append "console=ttyS0 quiet panic=-1 mitigations=off $2" "${@:3}" </dev/null |
     tee "$scratch/console"
   grep -q '^all steps passed' "$scratch/console" || fail "the guest's steps"
 }
