@@ -9,6 +9,7 @@
 #include "client/file_writer.h"
 #include "client/path.h"
 #include "client/s3_uri.h"
+#include "client/unsupported_files.h"
 #include "common/base/random.h"
 #include "common/net/host_port.h"
 #include "common/rpc/client_protocol_stub.h"
@@ -26,6 +27,11 @@ std::string NewClientName() {
 
 Status NoSuchFile(const std::string& path) {
   return NotFoundError("File does not exist: " + path, Reason::kFileNotFound);
+}
+
+// Hadoop creates no file in an encryption zone for a client that offers no cipher.
+bool IsRefusedByEncryptionZone(const Status& status) {
+  return status.message().find("No crypto protocol versions") != std::string::npos;
 }
 
 // Pages of getListing.
@@ -215,7 +221,8 @@ StatusOr<std::unique_ptr<FileWriter>> DfsClient::Create(const std::string& path,
   args.masked = options.permission.WithoutUmask(defaults.umask);
   args.unmasked = options.permission;
   args.client_name = context_->client_name;
-  args.flags = kCreateFlagCreate;
+  // We write whole replicas, also in a directory for which Hadoop has an erasure coding policy.
+  args.flags = kCreateFlagCreate | kCreateFlagShouldReplicate;
   if (options.overwrite) args.flags |= kCreateFlagOverwrite;
   if (options.lazy_persist) args.flags |= kCreateFlagLazyPersist;
   args.create_parent = options.create_parent;
@@ -228,10 +235,12 @@ StatusOr<std::unique_ptr<FileWriter>> DfsClient::Create(const std::string& path,
             ") must divide block size (=" + std::to_string(args.block_size) + ").",
         Reason::kIllegalArgument);
   }
-  ASSIGN_OR_RETURN(const FileStatus created, context_->namenode->Create(args));
+  const StatusOr<FileStatus> created = context_->namenode->Create(args);
+  if (IsRefusedByEncryptionZone(created.status())) return EncryptedFileError(resolved);
+  RETURN_IF_ERROR(created.status());
   WrittenFile file;
   file.path = resolved;
-  file.file_id = created.file_id;
+  file.file_id = created->file_id;
   file.replication = args.replication;
   file.block_size = args.block_size;
   file.checksum = defaults.checksum;
@@ -248,6 +257,12 @@ StatusOr<std::unique_ptr<FileWriter>> DfsClient::Append(const std::string& path)
 StatusOr<std::unique_ptr<FileWriter>> DfsClient::AppendWith(const std::string& path,
                                                             uint32_t flags) {
   ASSIGN_OR_RETURN(const std::string resolved, Resolve(path));
+  // This is asked first, because a file that was opened stays locked until its lease expires.
+  ASSIGN_OR_RETURN(const std::optional<FileStatus> before,
+                   context_->namenode->GetFileInfo(resolved));
+  const uint32_t file_flags = before && !before->is_directory() ? before->flags : 0;
+  if ((file_flags & kErasureCoded) != 0) return ErasureCodedFileError(resolved);
+  if ((file_flags & kEncrypted) != 0) return EncryptedFileError(resolved);
   ASSIGN_OR_RETURN(AppendResult opened,
                    context_->namenode->Append(resolved, context_->client_name, flags));
   if (!opened.status) {

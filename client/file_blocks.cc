@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "client/unsupported_files.h"
+
 namespace tusk::client {
 
 FileBlocks::FileBlocks(std::shared_ptr<const ClientContext> context, std::string path)
@@ -14,6 +16,8 @@ StatusOr<std::unique_ptr<FileBlocks>> FileBlocks::Open(std::shared_ptr<const Cli
   const int64_t prefetch = context->options.prefetch_blocks * context->options.block_size;
   ASSIGN_OR_RETURN(const LocatedBlocks blocks,
                    context->namenode->GetBlockLocations(path, 0, prefetch));
+  if (blocks.erasure_coded) return ErasureCodedFileError(path);
+  if (blocks.encrypted) return EncryptedFileError(path);
   file->length_ = blocks.file_length;
   if (blocks.last_block && !blocks.last_block_complete) {
     file->open_block_offset_ = blocks.last_block->offset;

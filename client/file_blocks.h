@@ -25,7 +25,8 @@ bool HasBlock(const LocatedBlocks& blocks, const LocatedBlock& block);
 class FileBlocks {
  public:
   // Asks the NameNode, and the DataNodes for the visible length of a last block that is still being
-  // written. kUnavailable when none of those DataNodes answers.
+  // written. kUnavailable when none of those DataNodes answers. kUnimplemented for a file that is
+  // erasure-coded or encrypted.
   static StatusOr<std::unique_ptr<FileBlocks>> Open(std::shared_ptr<const ClientContext> context,
                                                     const std::string& path);
 

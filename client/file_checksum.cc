@@ -4,6 +4,7 @@
 
 #include "client/dfs_client.h"
 #include "client/replica_choice.h"
+#include "client/unsupported_files.h"
 #include "common/base/bytes.h"
 #include "common/io/checksum.h"
 #include "common/security/digest.h"
@@ -99,6 +100,7 @@ FileChecksum Composite(const std::vector<BlockChecksumAnswer>& answers,
 StatusOr<FileChecksum> ChecksumOfFile(const ClientContext& context, const std::string& path) {
   ASSIGN_OR_RETURN(const LocatedBlocks located,
                    context.namenode->GetBlockLocations(path, 0, INT64_MAX));
+  if (located.erasure_coded) return ErasureCodedFileError(path);
   if (located.under_construction) {
     return FailedPreconditionError("Fail to get checksum, since file " + path +
                                    " is under construction.");

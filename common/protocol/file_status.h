@@ -16,7 +16,7 @@ namespace tusk {
 enum class FileType : uint8_t { kDirectory = 1, kFile = 2, kSymlink = 3 };  // numbers of the wire
 
 // Bits of FileStatus::flags, by the numbers of the wire.
-enum FileFlag : uint32_t { kHasAcl = 1, kSnapshotEnabled = 8 };
+enum FileFlag : uint32_t { kHasAcl = 1, kEncrypted = 2, kErasureCoded = 4, kSnapshotEnabled = 8 };
 
 // Values of a quota that are no limit.
 inline constexpr int64_t kNoQuota = -1;
@@ -36,7 +36,7 @@ struct FileStatus {
   InodeId file_id;
   int32_t children_num = -1;  // directories: entries; files: 0
   int32_t storage_policy = 0;
-  uint32_t flags = 0;  // wire numbers: HAS_ACL 1, HAS_CRYPT 2, HAS_EC 4, SNAPSHOT_ENABLED 8
+  uint32_t flags = 0;                      // bits of FileFlag
   std::optional<LocatedBlocks> locations;  // only where they were asked for
 
   bool is_directory() const { return type == FileType::kDirectory; }

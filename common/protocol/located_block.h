@@ -28,6 +28,9 @@ struct LocatedBlocks {
   std::optional<LocatedBlock> last_block;  // of the file, in range or not
   bool under_construction = false;
   bool last_block_complete = false;
+  // Only Hadoop has such files. Their blocks do not hold the file's bytes as they are.
+  bool erasure_coded = false;
+  bool encrypted = false;
 };
 
 }  // namespace tusk

@@ -208,6 +208,8 @@ LocatedBlocks FromProto(const hdfs::LocatedBlocksProto& from) {
   if (from.has_lastblock()) to.last_block = FromProto(from.lastblock());
   to.under_construction = from.underconstruction();
   to.last_block_complete = from.islastblockcomplete();
+  to.erasure_coded = from.has_ecpolicy();
+  to.encrypted = from.has_fileencryptioninfo();
   return to;
 }
 
@@ -248,6 +250,7 @@ FileStatus FromProto(const hdfs::HdfsFileStatusProto& from) {
   to.children_num = from.childrennum();
   to.storage_policy = static_cast<int32_t>(from.storagepolicy());
   to.flags = from.flags();
+  if (from.has_fileencryptioninfo()) to.flags |= kEncrypted;  // Hadoop 2 sends no flags.
   if (from.has_locations()) to.locations = FromProto(from.locations());
   return to;
 }

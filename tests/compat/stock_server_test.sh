@@ -7,7 +7,11 @@ need_java_server
 need_python_clients
 start_cluster --workers 3
 our_conf=$HADOOP_CONF_DIR
-start_stock_cluster 3 dfs.namenode.redundancy.considerLoad=false dfs.heartbeat.interval=1
+hadoop_tool() { java "${java_options[@]}" -cp "$HADOOP_CONF_DIR:$compat_log4j:$compat_cache/server/*" "$@"; }
+key_store=jceks://file$scratch/keys.jceks
+hadoop_tool org.apache.hadoop.crypto.key.KeyShell create zone-key -provider "$key_store"
+start_stock_cluster 3 dfs.namenode.redundancy.considerLoad=false dfs.heartbeat.interval=1 \
+  "hadoop.security.key.provider.path=$key_store"
 
 # All that both shells say of the same things is the same.
 compare_shells shell_comparison.txt shell_comparison_features.txt shell_comparison_admin.txt
@@ -69,6 +73,26 @@ expect_failure hdfs dfs -cat /user/me/nope
 expect_contains "$failure" "cat: \`/user/me/nope': No such file or directory"
 hdfs dfs -put -f "$scratch/many/f1" /user/me/copy
 hdfs dfs -cat /user/me/copy | cmp - "$scratch/many/f1" || fail "-put -f"
+
+# Erasure-coded and encrypted files are refused, and nothing is written that Hadoop would misread.
+hadoop_tool "$(dirname "$0")/SpecialFiles.java" "$scratch/file"
+for folder in coded:erasure-coded secret:"encryption zone"; do
+  file=/${folder%%:*}/file
+  for command in "-cat $file" "-tail $file" "-get $file $scratch/special" "-appendToFile -n $scratch/file $file"; do
+    # shellcheck disable=SC2086  # The command has several words.
+    expect_failure hdfs dfs $command
+    expect_contains "$failure" "${folder#*:}"
+  done
+  hdfs dfs -cat "$web$file" | cmp - "$scratch/file" || fail "$file over WebHDFS, as the refusal advises"
+done
+[ ! -e "$scratch/special" ] || fail "a refused -get left a file"
+expect_failure hdfs dfs -checksum /coded/file
+expect_contains "$failure" erasure-coded
+expect_failure hdfs dfs -put -f -d "$scratch/many/f1" /secret/file
+expect_contains "$failure" "encryption zone"
+expect_equal "$(hdfs dfs -stat %b /secret/file)" 3500000 "the length after a refused -put"
+hdfs dfs -put "$scratch/file" /coded/ours
+hadoop_fs -cat /coded/ours | cmp - "$scratch/file" || fail "-put into a folder with an erasure coding policy"
 
 # A DataNode is killed while it takes part in a write: the write completes, and all is read from the others.
 mkfifo "$scratch/pipe"

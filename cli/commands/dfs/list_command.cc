@@ -13,8 +13,6 @@ namespace {
 
 using client::GlobPattern;
 
-constexpr uint32_t kHasErasureCoding = 4;
-
 class Lister {
  public:
   Lister(Shell& shell, const Options& options)
@@ -69,7 +67,7 @@ class Lister {
   }
   std::string Policy(const PathItem& item) const {
     if (item.is_directory()) return "";
-    return (item.status->flags & kHasErasureCoding) != 0 ? "ErasureCoded" : "Replicated";
+    return (item.status->flags & kErasureCoded) != 0 ? "ErasureCoded" : "Replicated";
   }
 
   void Sort(std::vector<PathItem>* items) const {
