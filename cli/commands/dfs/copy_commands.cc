@@ -63,8 +63,9 @@ void CopyAll(Shell& shell, const std::vector<PathItem>& sources, const PathItem&
       shell.Error(to.status(), target.text);
     } else if (const std::string loop = LoopError(source, *to); !loop.empty()) {
       shell.Error(loop);
-    } else if (options.overwrite && options.direct && source.path == to->path &&
-               InOneFileSystem(source, *to)) {  // it would be emptied before it is read
+    } else if (options.overwrite && (options.direct || done != nullptr) &&
+               source.path == to->path && InOneFileSystem(source, *to)) {
+      // The file would be emptied before it is read, or deleted after the move.
       shell.Error("`" + to->text + "': are identical");
     } else if (transfer.Add(source, std::move(to).value())) {
       added.push_back(&source);
@@ -101,8 +102,9 @@ void PutStdin(Shell& shell, PathItem target, TransferOptions options) {
     shell.Error(IsADirectory(target.text));
   } else if (target.exists() && !options.overwrite) {
     shell.Error(FileExists(target.text));
-  } else if (Status copied = CopyFromStdin(target, options); !copied.ok()) {
-    shell.Error(copied, target.text);
+  } else if (MayDestroy(shell, target)) {
+    const Status copied = CopyFromStdin(target, options);
+    if (!copied.ok()) shell.Error(copied, target.text);
   }
 }
 

@@ -72,6 +72,8 @@ TEST(ProgressTest, TheLineShowsShareRateAndTimeLeft) {
 
 class DfsShellTest : public ::testing::Test {
  protected:
+  DfsShellTest() { configuration_.Set("fs.defaultFS", "file:///"); }
+
   // Runs a command; gives what it printed.
   std::string Run(const std::string& name, const std::vector<std::string>& words) {
     Shell shell(configuration_, name);
@@ -90,7 +92,7 @@ class DfsShellTest : public ::testing::Test {
   }
 
   TempDir dir_;
-  Configuration configuration_;  // fs.defaultFS is file:///
+  Configuration configuration_;
   Status usage_error_;
   std::string errors_;
   int exit_code_ = 0;
@@ -111,6 +113,37 @@ TEST_F(DfsShellTest, PutOntoAnExistingFileIsRefusedWithoutF) {
   EXPECT_EQ(exit_code_, 1);
   Run("put", {"-f", Path("a"), Path("b")});
   EXPECT_EQ(Run("cat", {Path("b")}), "1");
+}
+
+TEST_F(DfsShellTest, WithoutADefaultFileSystemOnlyAUriDeletesOrReplacesLocalFiles) {
+  Write("input/a", "mine");
+  Write("other/input/a", "new");
+  configuration_ = Configuration();
+  const std::pair<std::string, std::vector<std::string>> commands[] = {
+      {"rm", {"-r", Path("input")}},
+      {"rm", {"-f", "-skipTrash", Path("input/*")}},
+      {"rmr", {Path("input")}},
+      {"truncate", {"0", Path("input/a")}},
+      {"put", {"-f", Path("other/input/a"), Path("input")}},
+      {"cp", {"-f", Path("other/input"), Path("")}},
+      {"moveFromLocal", {"-f", Path("other/input/a"), Path("input/a")}}};
+  for (const auto& [name, words] : commands) {
+    Run(name, words);
+    EXPECT_THAT(errors_, ::testing::HasSubstr("no cluster is configured")) << name;
+    EXPECT_EQ(exit_code_, 1) << name;
+    EXPECT_EQ(Run("cat", {Path("input/a"), Path("other/input/a")}), "minenew") << name;
+  }
+  Run("get", {"-f", Path("other/input/a"), Path("input/a")});
+  EXPECT_EQ(Run("cat", {Path("input/a")}), "new");
+  Run("rm", {"-r", "file://" + Path("input")});
+  EXPECT_EQ(exit_code_, 0);
+}
+
+TEST_F(DfsShellTest, AFileThatIsMovedOntoItselfStays) {
+  Write("a", "mine");
+  Run("moveFromLocal", {"-f", Path("a"), Path("")});
+  EXPECT_THAT(errors_, ::testing::HasSubstr("are identical"));
+  EXPECT_EQ(Run("cat", {Path("a")}), "mine");
 }
 
 TEST_F(DfsShellTest, ATargetWithASlashAtItsEndIsNeverMadeAsAFile) {

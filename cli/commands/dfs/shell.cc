@@ -53,6 +53,7 @@ bool NamesDirectory(std::string_view argument) {
 PathItem ChildOf(const PathItem& parent, const std::string& name) {
   PathItem child;
   child.fs = parent.fs;
+  child.is_local_by_default = parent.is_local_by_default;
   child.path = JoinPath(parent.path, name);
   child.text = parent.text == "." ? name : JoinPath(parent.text, name);
   return child;
@@ -83,6 +84,12 @@ StatusOr<std::shared_ptr<FileSystem>> Shell::FileSystemOf(std::string_view argum
     ASSIGN_OR_RETURN(known, FileSystem::Connect(configuration_, {uri, ""}));
   }
   return known;
+}
+
+bool Shell::IsLocalByDefault(const std::string& argument) const {
+  if (configuration_.IsSet(keys::kDefaultFs.name)) return false;
+  const StatusOr<UriParts> parts = ParseUri(argument);
+  return !parts.ok() || parts->scheme.empty();
 }
 
 std::shared_ptr<FileSystem> Shell::Local() {
@@ -120,7 +127,10 @@ StatusOr<PathItem> Shell::FindLiteralIn(std::shared_ptr<FileSystem> fs,
 
 StatusOr<std::vector<PathItem>> Shell::Expand(const std::string& argument) {
   ASSIGN_OR_RETURN(std::shared_ptr<FileSystem> fs, FileSystemOf(argument));
-  return ExpandIn(std::move(fs), argument);
+  ASSIGN_OR_RETURN(std::vector<PathItem> items, ExpandIn(std::move(fs), argument));
+  const bool is_local_by_default = IsLocalByDefault(argument);
+  for (PathItem& item : items) item.is_local_by_default = is_local_by_default;
+  return items;
 }
 
 StatusOr<std::vector<PathItem>> Shell::ExpandLocal(const std::string& argument) {
@@ -223,6 +233,13 @@ bool HasPlace(Shell& shell, const PathItem& item) {
 
 bool InOneFileSystem(const PathItem& one, const PathItem& other) {
   return one.fs == other.fs || one.fs->Resolve(other.fs->uri() + "/").ok();
+}
+
+bool MayDestroy(Shell& shell, const PathItem& item) {
+  if (!item.is_local_by_default || !item.exists()) return true;
+  shell.Error(Quoted(item.text, "no cluster is configured, so this is the local file://") +
+              item.path + "; run `tusk cluster start`, or name that URI if you mean it");
+  return false;
 }
 
 std::string LoopError(const PathItem& source, const PathItem& target) {

@@ -28,6 +28,8 @@ struct PathItem {
   std::optional<FileStatus> status;  // empty: nothing there
   // Typed with a slash at the end: it means a directory, there or not.
   bool names_directory = false;
+  // The path is local only because no default file system is set, so it was probably meant for HDFS.
+  bool is_local_by_default = false;
 
   bool exists() const { return status.has_value(); }
   bool is_directory() const { return status.has_value() && status->is_directory(); }
@@ -77,6 +79,7 @@ class Shell {
   int exit_code() const EXCLUDES(mu_);
 
  private:
+  bool IsLocalByDefault(const std::string& argument) const;
   StatusOr<PathItem> FindLiteralIn(std::shared_ptr<FileSystem> fs, const std::string& argument);
   StatusOr<std::vector<PathItem>> ExpandIn(std::shared_ptr<FileSystem> fs,
                                            const std::string& argument);
@@ -102,6 +105,8 @@ std::string NoSuchFileAt(const PathItem& item);
 bool HasPlace(Shell& shell, const PathItem& item);
 // Also true where the two URIs name one NameNode differently. It may look up those names.
 bool InOneFileSystem(const PathItem& one, const PathItem& other);
+// Complains and gives false if `item` must not be deleted or replaced, because it is local only by default.
+bool MayDestroy(Shell& shell, const PathItem& item);
 // What is said when a directory would be copied or moved onto or into itself; empty when it is not.
 std::string LoopError(const PathItem& source, const PathItem& target);
 
