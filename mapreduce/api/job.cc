@@ -99,6 +99,11 @@ StatusOr<int> Job::Reducers() const {
                                 std::to_string(kMostReducers) +
                                 " (SetReducers, mapreduce.job.reduces)");
   }
+  if (count > 1 && parts_.splits_groups) {
+    return InvalidArgumentError(
+        "HashPartitioner would spread each group of the job's GroupingComparator over " +
+        std::to_string(count) + " reducers: leave out the job's Partitioner, or use one reducer");
+  }
   if (count == 0 && parts_.map_output == nullptr) {
     return InvalidArgumentError(
         "0 reducers: the mappers' output would be the job's, but its Output cannot write their "

@@ -4,7 +4,7 @@
 //     using Input = tusk::TextInput;
 //     using Mapper = Tokenizer;
 //     using Combiner = Sum;      // may be left out: none
-//     using Partitioner = ...;   // may be left out: HashPartitioner
+//     using Partitioner = ...;   // may be left out: one that keeps groups whole
 //     using SortComparator = ...;       // may be left out: see comparator.h
 //     using GroupingComparator = ...;   // likewise
 //     using Reducer = Sum;       // left out: the mappers' output is the job's
@@ -55,6 +55,8 @@ struct mapreduce::JobParts {
   // Set if the job begins with a sample of its keys (total_order.h).
   const OpDescriptor* sample = nullptr;
   const OpDescriptor* range_ends = nullptr;
+  // Whether the partitioner would spread the keys of one group over several reducers.
+  bool splits_groups = false;
 };
 
 class TUSK_EXPORT Job {
@@ -256,6 +258,7 @@ void Job::AddReducer(Parts* parts) {
   if constexpr (Checks::kTravels && Checks::kPartitioner && combiner_fits && ordered) {
     parts->shuffle = mapreduce::DescriptorOf<
         mapreduce::ShuffleMapSink<K, V, typename Checks::P, C, Sort, Grouping>>();
+    parts->splits_groups = Checks::kSplitsGroups;
     if constexpr (Checks::kTotalOrder) {
       parts->sample = mapreduce::DescriptorOf<mapreduce::KeySampleSink<K, V, Sort>>();
       parts->range_ends = mapreduce::DescriptorOf<mapreduce::RangeEndsPhase<Sort>>();

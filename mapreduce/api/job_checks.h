@@ -5,6 +5,7 @@
 #pragma once
 
 #include <concepts>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -25,15 +26,6 @@ struct SequenceFileOutput;
 namespace mapreduce {
 
 // The optional members of a job's type.
-template <class J>
-struct PartitionerOf {
-  using Type = HashPartitioner;
-};
-template <class J>
-  requires requires { typename J::Partitioner; }
-struct PartitionerOf<J> {
-  using Type = typename J::Partitioner;
-};
 template <class J>
 struct CombinerOf {
   using Type = NoCombiner;
@@ -66,6 +58,30 @@ struct GroupingOf {
 template <HasGroupingComparator J>
 struct GroupingOf<J> {
   using Type = OrderBy<J, typename J::GroupingComparator>;
+};
+
+template <class J>
+concept GroupsByFirst = std::same_as<typename J::GroupingComparator, ByFirst>;
+// Whether the sort comparator is known to take no two different keys for equal.
+template <class J, class K = typename J::Mapper::OutputKey>
+concept SortsPlainKeys = (std::is_arithmetic_v<K> || std::convertible_to<K, std::string_view>) &&
+                         (std::same_as<typename J::SortComparator, std::greater<>> ||
+                          std::same_as<typename J::SortComparator, std::greater<K>>);
+
+// A job without a Partitioner gets one that sends all keys of a group to one reducer. A hash of the
+// key's bytes does that only if no comparator can take different keys for equal.
+template <class J>
+struct PartitionerOf {
+  static constexpr bool kNeedsRanges =
+      HasGroupingComparator<J> || (HasSortComparator<J> && !SortsPlainKeys<J>);
+  using Type =
+      std::conditional_t<GroupsByFirst<J>, ByFirst,
+                         std::conditional_t<kNeedsRanges, TotalOrderPartitioner, HashPartitioner>>;
+};
+template <class J>
+  requires requires { typename J::Partitioner; }
+struct PartitionerOf<J> {
+  using Type = typename J::Partitioner;
 };
 
 // Derived from tusk::Mapper or tusk::Reducer, publicly.
@@ -136,6 +152,8 @@ struct JobChecks {
 
   static constexpr bool kTotalOrder = std::is_base_of_v<TotalOrderPartitioner, P>;
   static constexpr bool kSorts = kTotalOrder || HasSortComparator<J> || HasGroupingComparator<J>;
+  static constexpr bool kSplitsGroups =
+      HasGroupingComparator<J> && std::is_same_v<P, HashPartitioner>;
   static constexpr bool kTravels = IsWritable<K> && IsWritable<V>;
   static constexpr bool kPartitioner =
       requires(P& partitioner, const K& key, std::string_view encoded, int partitions) {

@@ -94,6 +94,40 @@ TEST_P(TroubledJobs, ASecondarySortGivesEachGroupItsValuesInOrder) {
   EXPECT_EQ(Groups(result), std::ssize(Highest(readings_)));
 }
 
+struct SamePlace {
+  template <class K>
+  int Compare(const K& a, const K& b) const {
+    return a.first.compare(b.first);
+  }
+};
+struct WithoutPartitioner {
+  using Input = KeyValueTextInput;
+  using Mapper = ToKey;
+  using Reducer = FromKey;
+  using Output = TextOutput;
+};
+struct GroupedByFirst : WithoutPartitioner {
+  using GroupingComparator = ByFirst;
+};
+struct GroupedByPlace : WithoutPartitioner {
+  using GroupingComparator = SamePlace;
+};
+struct SortedByPlace : WithoutPartitioner {
+  using SortComparator = SamePlace;
+};
+struct HashedGroups : GroupedByFirst {
+  using Partitioner = HashPartitioner;
+};
+
+TEST_P(TroubledJobs, AJobWithoutAPartitionerKeepsItsGroupsWhole) {
+  for (Job job : {NewJob<GroupedByFirst>("in", "first"), NewJob<GroupedByPlace>("in", "grouped"),
+                  NewJob<SortedByPlace>("in", "sorted")}) {
+    ASSERT_OK_AND_ASSIGN(const JobResult result, job.Run());
+    EXPECT_EQ(Groups(result), std::ssize(Highest(readings_))) << job.output();
+  }
+  EXPECT_THAT(NewJob<HashedGroups>().Run(), MessageContains("leave out the job's Partitioner"));
+}
+
 TEST_P(TroubledJobs, ATotalOrderHasEvenRangesAndKeepsGroupsWhole) {
   ASSERT_OK_AND_ASSIGN(const JobResult result, InTrouble(NewJob<TotalSort>()));
   EXPECT_EQ(ReadLines(), LinesOf(InChosenOrder(readings_)));
