@@ -95,7 +95,7 @@ enum class Reason : uint8_t {
   kInvalidResourceRequest,
   kInvalidAuxService,
   kNmNotYetReady,
-  // more of the namespace; these come last because programs are compiled with the numbers above
+  // more of the namespace
   kAcl,
   kSnapshot,
   kXAttrNotFound,
@@ -238,8 +238,8 @@ class [[nodiscard]] StatusOr {
  private:
   void* Storage() { return std::addressof(value_); }
 
-  // A std::optional would instantiate some twenty templates for each T in each unit. Programs of
-  // version 0.1 were compiled with one, so these members must keep its layout.
+  // A std::optional would instantiate some twenty templates for each T in each unit, which slows
+  // down the build.
   Status status_;
   union {
     std::remove_const_t<T> value_;

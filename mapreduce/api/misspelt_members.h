@@ -79,17 +79,13 @@ concept NamesUnusedComparator =
     UnusedOrder<J, typename J::Compare> || UnusedOrder<J, typename J::Comparer> ||
     UnusedOrder<J, typename J::Order>;
 
-template <class J>
-[[deprecated("a job without a Reducer never runs its Combiner")]]
-constexpr void WarnOfUnusedCombiner() {}
-
 // Returns false after one static_assert has named the right spelling.
 template <class J>
 consteval bool CheckMembers() {
   constexpr bool has_reducer = requires { typename J::Reducer; };
   constexpr bool has_combiner = requires { typename J::Combiner; };
   constexpr bool reducer = !has_reducer && NamesReducer<J>;
-  if constexpr (has_combiner && !has_reducer && !reducer) WarnOfUnusedCombiner<J>();
+  constexpr bool unused_combiner = has_combiner && !has_reducer && !reducer;
   constexpr bool combiner = !has_combiner && NamesCombiner<J>;
   constexpr bool partitioner = !requires { typename J::Partitioner; } && NamesPartitioner<J>;
   constexpr bool sort = !requires { typename J::SortComparator; } &&
@@ -98,13 +94,15 @@ consteval bool CheckMembers() {
       !requires { typename J::GroupingComparator; } && NamesGroupingComparator<J>;
   static_assert(!reducer,
                 "the job's reducer or combiner would never run: write using Reducer = ...");
+  static_assert(!unused_combiner,
+                "a job without a Reducer never runs its Combiner: add one, or remove the Combiner");
   static_assert(!combiner, "the job's combiner would never run: write using Combiner = ...");
   static_assert(!partitioner,
                 "the job's partitioner would never run: write using Partitioner = ...");
   static_assert(!sort, "the job's comparator would never run: write using SortComparator = ...");
   static_assert(!grouping,
                 "the job's comparator would never run: write using GroupingComparator = ...");
-  return !reducer && !combiner && !partitioner && !sort && !grouping;
+  return !reducer && !unused_combiner && !combiner && !partitioner && !sort && !grouping;
 }
 
 }  // namespace tusk::mapreduce::misspelt

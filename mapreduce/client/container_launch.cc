@@ -20,7 +20,7 @@ std::string_view NextField(std::string_view* rest) {
   return field;
 }
 
-// For bash. NodeManagers of earlier versions expand "{{X}}" and "<X>" even within quotes.
+// For bash.
 std::string QuoteArgument(const std::string& argument) {
   std::string quoted = "'";
   for (const char c : argument) {
@@ -28,7 +28,6 @@ std::string QuoteArgument(const std::string& argument) {
       quoted += "'\\''";
     } else {
       quoted += c;
-      if (c == '{' || c == '<') quoted += "''";  // no "{{" and no "<NAME>" is left to expand
     }
   }
   return quoted + "'";

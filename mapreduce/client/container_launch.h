@@ -59,11 +59,8 @@ Status CheckShippedName(const std::string& name);
 
 // What libtusk carries in its file, so that a submitter sees whether they understand each other.
 // Raise the number when an older library can no longer follow what this header describes, or talk
-// to the submitter and the daemons. A library without the stamp speaks protocol 1.
+// to the submitter and the daemons.
 [[gnu::used]] inline constexpr char kProtocolStamp[] = "tusk-job-protocol:1;";
-// A library with this stamp also knows kMovedJobConfiguration and kResourceList. Only jobs that
-// need one of them ask for it.
-[[gnu::used]] inline constexpr char kLayoutStamp[] = "tusk-container-layout:2;";
 
 struct ProgramLaunch {
   std::string role;

@@ -295,9 +295,7 @@ StatusOr<yarnlite::ApplicationId> JobClient::Submit(const JobSubmission& submiss
 
 Status JobClient::Stage(const JobSubmission& submission, const std::string& directory,
                         const ProgramLibrary& library, ProgramLaunch* launch) {
-  const std::string libtusk = library.folder + "/libtusk.so";
   const bool own_job_xml = Ships(submission, kJobConfiguration);
-  if (own_job_xml) RETURN_IF_ERROR(CheckLayout(libtusk, "a shipped file called job.xml"));
   auto& resources = launch->resources = submission.resources;
   std::map<std::string, std::string> files = submission.files;
   RETURN_IF_ERROR(PutPythonFiles(staging_, submission.program, &files, &resources));
@@ -318,9 +316,6 @@ Status JobClient::Stage(const JobSubmission& submission, const std::string& dire
   }
   ASSIGN_OR_RETURN(resources[launch->program], staging_.PutProgram(submission.program));
   if (const std::string list = EncodeResources(resources); list.size() > kLongList) {
-    // An old library can still be given what fits into a variable.
-    const Status known = CheckLayout(libtusk, "so many files");
-    if (!known.ok()) return list.size() < yarnlite::kMaxVariableBytes ? Status::Ok() : known;
     ASSIGN_OR_RETURN(resources[kResourceList], staging_.PutBytes(directory, "resources", list));
   }
   return Status::Ok();

@@ -125,23 +125,13 @@ Status CheckLibrary(const std::string& program, const std::string& library) {
                       "{} in {}): build it again",
                       program, wanted, offered, library));
     }
-    std::string spoken = StampNumber(bytes, kProtocolStamp);
-    if (spoken.empty()) spoken = "1";
+    const std::string spoken = StampNumber(bytes, kProtocolStamp);
     const std::string ours = StampNumber(kProtocolStamp, kProtocolStamp);
     if (spoken == ours) return Status::Ok();
     return FailedPreconditionError(
         fmt::format("program {} brings {}, which speaks job protocol {} while this Tusk speaks {}: "
                     "build it again against this Tusk",
                     program, library, spoken, ours));
-  });
-}
-
-Status CheckLayout(const std::string& library, const std::string& what) {
-  return WithBytes(library, [&](std::string_view bytes) {
-    if (!StampNumber(bytes, kLayoutStamp).empty()) return Status::Ok();
-    return FailedPreconditionError(fmt::format(
-        "the program brings {}, which is too old for {}: build it again against this Tusk", library,
-        what));
   });
 }
 

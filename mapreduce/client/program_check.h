@@ -17,8 +17,4 @@ Status CheckProgram(const std::string& path);
 // built against, or speaks another protocol than this submitter. Other differences do not matter.
 Status CheckLibrary(const std::string& program, const std::string& library);
 
-// kFailedPrecondition when the libtusk.so at `library` lacks kLayoutStamp. `what` names what the job
-// needs it for.
-Status CheckLayout(const std::string& library, const std::string& what);
-
 }  // namespace tusk::mapreduce

@@ -8,6 +8,7 @@
 
 #include "common/testing/status_matchers.h"
 #include "common/testing/temp_dir.h"
+#include "mapreduce/client/container_launch.h"
 #include "mapreduce/engine/plan/program_stamp.h"
 
 namespace tusk::mapreduce {
@@ -44,7 +45,7 @@ TEST_F(ProgramCheckTest, AnotherInterfaceIsNamed) {
 
 TEST_F(ProgramCheckTest, AnyInterfaceRunsWithItsOwnLibraryUnlessTheProtocolDiffers) {
   const std::string stamp = "tusk-program-interface:77;";
-  EXPECT_OK(CheckLibrary(Program(stamp), Library(stamp)));
+  EXPECT_OK(CheckLibrary(Program(stamp), Library(stamp + kProtocolStamp)));
   EXPECT_THAT(CheckLibrary(Program(stamp), Library(stamp + "tusk-job-protocol:99;")),
               MessageContains("speaks job protocol 99 while"));
 }

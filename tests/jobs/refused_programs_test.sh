@@ -18,20 +18,3 @@ for program in "$root"/tests/out_of_tree/refused*.cc; do
   diff "$scratch/expected" "$scratch/sentences" || fail "the compiler says something else"
   expect_equal "$(grep -c 'error: ' "$scratch/said")" "$(wc -l <"$scratch/expected")" "errors of the compiler"
 done
-
-cat >"$scratch/warned.cc" <<'CC'
-#include <tusk/mapreduce.h>
-struct OnlyCombines {
-  using Input = tusk::TextInput;
-  struct Mapper : tusk::Mapper<int64_t, std::string_view, int, int> {
-    void Map(int64_t, std::string_view, Context&) override {}
-  };
-  struct Combiner : tusk::Reducer<int, int, int, int> {
-    void Reduce(int, Values&, Context&) override {}
-  };
-  using Output = tusk::TextOutput;
-};
-void Make(tusk::Program& program) { program.NewJob<OnlyCombines>(""); }
-CC
-"$compiler" -std=c++20 -I "$root/include" -I "$root" -fsyntax-only "$scratch/warned.cc" 2>"$scratch/said"
-expect_contains "$(cat "$scratch/said")" "never runs its Combiner"

@@ -127,6 +127,13 @@ struct MisspeltReducer {
   using Reduce = Good::Reducer;
   using Output = tusk::TextOutput;
 };
+// refused: a job without a Reducer never runs its Combiner: add one, or remove the Combiner
+struct OnlyCombines {
+  using Input = tusk::TextInput;
+  using Mapper = Good::Mapper;
+  using Combiner = Good::Reducer;
+  using Output = tusk::TextOutput;
+};
 // refused: the job's combiner would never run: write using Combiner = ...
 struct MisspeltCombiner : Good {
   using Combine = Good::Reducer;
@@ -153,6 +160,7 @@ void Jobs(tusk::Program& program) {
   program.NewJob<UnorderedKey>("");
   program.NewJob<LettersInKey>("");
   program.NewJob<MisspeltReducer>("");
+  program.NewJob<OnlyCombines>("");
   program.NewJob<MisspeltCombiner>("");
   program.NewJob<MisspeltPartitioner>("");
   program.NewJob<MisspeltSort>("");

@@ -46,7 +46,6 @@ struct JobRequest {
   // If set, Run calls it ten times a second with the job's stages. An error cancels the job, and
   // Run returns that error.
   std::function<Status(const std::vector<StageStatus>&)> watch;
-  bool service = false;  // Unused. It keeps the layout that released programs were compiled with.
 };
 
 // What a stage did, for reports.
@@ -129,8 +128,6 @@ class TUSK_EXPORT Engine {
   // output may have been deleted since: returns its result, and counts it as a job of this attempt.
   virtual StatusOr<JobResult> SkipJob(const OutputSpec& output) = 0;
 
-  // Unused. It keeps the later methods in the slots that released programs know.
-  virtual int expected_runners() const { return 1; }
   // Puts a query on the program's page, or changes the one that has its number. An empty name, text
   // or plan keeps the earlier one. The engine sets `start_ms` itself.
   virtual void NoteQuery(const QueryDetail& /*query*/) {}

@@ -95,10 +95,6 @@ class TUSK_EXPORT TaskContext {
   // this attempt had the key `text` and went to `partition`. Call it once for each frequent key.
   virtual void NoteHotKey(int /*partition*/, std::string /*text*/, int64_t /*records*/) {}
 
-  // These two are unused. They keep the later methods in the slots that released programs know.
-  virtual bool is_service() const { return false; }
-  virtual int64_t all_child_memory() const { return 0; }
-
   // Says that this attempt reads a part of the file whose FileReader::version is `version`. The job
   // fails if another task of the stage has read another version.
   virtual void NoteInputVersion(const std::string& /*path*/, int64_t /*version*/) {}
