@@ -4,7 +4,6 @@
 
 #include "common/base/text.h"
 #include "common/config/core_keys.h"
-#include "common/config/security_keys.h"
 #include "common/rpc/audit_log.h"
 
 namespace tusk {
@@ -39,13 +38,8 @@ bool ServicePolicy::AccessList::Has(const User& user) const {
 
 StatusOr<ServicePolicy::Rule> ServicePolicy::ReadRule(const Configuration& conf,
                                                       const std::string& base) {
-  // Open clusters of earlier releases did not check these two, and a default must not lock their users out.
-  ASSIGN_OR_RETURN(const bool secure, conf.Get(keys::kSecureMode));
-  const bool takes_default = secure || (base != "security.mrhs.client.protocol" &&
-                                        base != "security.resourcemanager-administration.protocol");
   const auto read = [&](const std::string& suffix, const char* fallback) -> StatusOr<std::string> {
     ASSIGN_OR_RETURN(const auto own, conf.GetRaw(base + suffix));
-    if (!takes_default) return own.value_or(fallback);
     ASSIGN_OR_RETURN(const auto shared,
                      conf.GetRaw("security.service.authorization.default" + suffix));
     return own.value_or(shared.value_or(fallback));

@@ -68,15 +68,6 @@ class Upload final : public HttpBodyReceiver {
   }
 
  private:
-  // A writer that was refused a block cannot close. Its blocks are all whole, so the NameNode can.
-  Status CloseAfterFailure() {
-    Status closed = file_->Close();
-    if (closed.reason() != Reason::kDsQuotaExceeded) return closed;
-    // If its last block has not been reported yet, that takes a block recovery.
-    return AwaitRecovery(
-        [this] { return fs_->protocol()->RecoverLease(by_id_, "DFSClient_WEBHDFS_recovery"); });
-  }
-
   // Waits ten seconds at most.
   static Status AwaitRecovery(const std::function<StatusOr<bool>()>& is_closed) {
     for (int tries = 0; tries < 500; ++tries) {
@@ -113,17 +104,12 @@ class Upload final : public HttpBodyReceiver {
   Status UndoAppend() {
     RETURN_IF_ERROR(dynamic_cast<client::HdfsFileWriter&>(*file_).FinalizeBlocks());
     // The file is cut while we hold its lease, or another client could append after our bytes.
-    const Status cut = AwaitRecovery([this]() -> StatusOr<bool> {
+    RETURN_IF_ERROR(AwaitRecovery([this]() -> StatusOr<bool> {
       const Status truncated = TruncateToFormerLength();
       if (truncated.reason() == Reason::kNotReplicatedYet) return false;
       RETURN_IF_ERROR(truncated);
       return true;
-    });
-    if (!cut.ok()) {  // The NameNode of an earlier release cuts only closed files.
-      RETURN_IF_ERROR(CheckLease());
-      RETURN_IF_ERROR(CloseAfterFailure());
-      RETURN_IF_ERROR(TruncateToFormerLength());
-    }
+    }));
     file_->Abort();
     // The client may append again as soon as it has our answer.
     return AwaitRecovery([this] { return fs_->protocol()->IsFileClosed(by_id_); });

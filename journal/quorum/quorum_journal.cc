@@ -60,8 +60,7 @@ void QuorumJournal::Tick() {
   reader_.Tick();
 }
 
-// The roster does not hear of it: its state is older than that of the request which it has overtaken,
-// and a JournalNode of an earlier version answers with an error.
+// The roster does not hear of it: its state is older than that of the request which it has overtaken.
 void QuorumJournal::OnRenewal(size_t i, const SentCall& sent,
                               const StatusOr<JournalAnswer>& answer) {
   if (!answer.ok() || answer->verdict != JournalVerdict::kOk) return;

@@ -11,9 +11,6 @@ namespace tusk::journal {
 
 inline constexpr char kJournalCallMethod[] = "/tusk.Journal/Call";
 inline constexpr char kJournalReadMethod[] = "/tusk.Journal/Read";
-// The same over streams, which only NameNodes of earlier versions open (journal_port.cc).
-inline constexpr char kJournalCallStream[] = "/tusk.Journal/CallLine";
-inline constexpr char kJournalReadStream[] = "/tusk.Journal/ReadLine";
 
 // `journal`: which one of the JournalNode's.
 StatusOr<std::string> PackRequest(const std::string& journal, const JournalRequest& request);

@@ -100,7 +100,7 @@ StatusOr<std::shared_ptr<Socket>> JournalLine::Connect() {
                 secret_.Sign(kLineMethod, "namenode", clock_->WallMillis()));
   const StatusOr<LineFrame> welcome = ReceiveLineFrame(socket.get(), Deadline::After(limit_));
   if (!welcome.ok() || welcome->tag != LineTag::kAnswer) {
-    return UnavailableError("it is of an earlier version, has another secret, or does not answer");
+    return UnavailableError("it has another secret, or does not answer");
   }
   MutexLock lock(mu_);
   welcomed_ = true;

@@ -108,22 +108,6 @@ TEST_F(JournalPortTest, SilentConnectionsKeepNobodyOut) {
   EXPECT_OK(channel.CallAndWait(kJournalCallMethod, Question(), seconds(20)));
 }
 
-TEST_F(JournalPortTest, ANamenodeFromBeforeTheLinesIsAnsweredOnItsStream) {
-  GrpcChannel channel({.target = address().ToString()}, Secret(), Clock::Real(), &calls_);
-  std::string answer;
-  Notification closed;
-  StreamHandler handler;
-  handler.message = [&](const GrpcStreamPtr& stream, std::string message) {
-    answer = std::move(message);
-    stream->Close();
-  };
-  handler.closed = [&](const GrpcStreamPtr&, const Status&) { closed.Notify(); };
-  channel.OpenStream("/tusk.Journal/CallLine", std::move(handler))->Send("12345678" + Question());
-  closed.Wait();
-  ASSERT_TRUE(answer.starts_with(std::string("12345678\0", 9)));
-  EXPECT_OK(UnpackAnswer(answer.substr(9)));
-}
-
 TEST(JournalLineTest, ItTakesOneSmallRequestAtATimeAndGivesItUpWhenToldTo) {
   ASSERT_OK_AND_ASSIGN(Listener listener, Listener::Listen({"127.0.0.1", 0}));
   JournalLine line({"127.0.0.1", listener.port()}, Secret(), Clock::Real(), seconds(20));

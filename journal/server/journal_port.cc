@@ -27,34 +27,14 @@ Deadline AtOnce() {
   return Deadline::After(Duration(0));
 }
 
-// NameNodes from before there were lines send their requests over streams, behind a number of 8 bytes.
-// An answer is that number, a Code of 1 byte, and the answer itself or the error's text.
-StreamHandler NumberedRequests(const Serve& serve) {
-  constexpr size_t kNumberBytes = 8;
-  StreamHandler handler;
-  handler.message = [serve](const GrpcStreamPtr& stream, const std::string& message) {
-    if (message.size() < kNumberBytes) return stream->Cancel();
-    serve(message.substr(kNumberBytes),
-          [stream, number = message.substr(0, kNumberBytes)](const StatusOr<std::string>& result) {
-            const std::string reply = number + static_cast<char>(result.status().code()) +
-                                      (result.ok() ? *result : result.status().message());
-            if (stream->Send(reply) != SendResult::kOk) stream->Cancel();
-          });
-  };
-  return handler;
-}
-
 GrpcServices ServicesOf(JournalHost* host) {
   GrpcServices services;
-  const auto add = [&](const char* method, const char* stream, const Serve& serve) {
+  const auto add = [&](const char* method, const Serve& serve) {
     services.AddCall(method, [serve](const GrpcCaller&, const std::string& bytes,
                                      const GrpcReply& reply) { serve(bytes, reply); });
-    services.AddStream(stream, [serve](const GrpcCaller&) { return NumberedRequests(serve); });
   };
-  add(kJournalCallMethod, kJournalCallStream,
-      std::bind_front(&JournalHost::Call, host, Way::kGrpc));
-  add(kJournalReadMethod, kJournalReadStream,
-      std::bind_front(&JournalHost::Read, host, Way::kGrpc));
+  add(kJournalCallMethod, std::bind_front(&JournalHost::Call, host, Way::kGrpc));
+  add(kJournalReadMethod, std::bind_front(&JournalHost::Read, host, Way::kGrpc));
   return services;
 }
 

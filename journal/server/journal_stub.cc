@@ -11,7 +11,7 @@ namespace {
 
 constexpr Duration kTick = std::chrono::milliseconds(25);
 
-// Any other error is the JournalNode's own answer, such as an earlier version gives to a probe.
+// Any other error is the JournalNode's own answer.
 bool IsSignOfLife(const Status& status) {
   return status.code() != Code::kUnavailable && status.code() != Code::kDeadlineExceeded &&
          status.code() != Code::kCancelled;

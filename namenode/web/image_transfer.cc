@@ -50,7 +50,7 @@ HttpResponse SendImage(const NamenodeView& view, const HttpRequest& request) {
     return HttpResponse::Error(InvalidArgumentError(
         "only the newest image is served: /imagetransfer?getimage=1&txid=latest"));
   }
-  // Hadoop's client and earlier releases name no user. Without authentication a name proves nothing.
+  // Hadoop's client names no user. Without authentication a name proves nothing.
   const User user = RequestUser(request, "dr.who");
   const auto admitted =
       view.calls->AdmitOverHttp(user, request.peer.host(), Access::kAdministrator, "fetchImage",

@@ -339,15 +339,7 @@ StatusOr<std::string> QuotedCommand(const ContainerLaunchContext& context,
                                     const Variables& awkward) {
   std::string command;
   for (const std::string& part : context.commands) command += (command.empty() ? "" : " ") + part;
-  if (IsTuskProgram(context)) {
-    // Drivers of earlier versions redirect their runners' output by this placeholder.
-    constexpr std::string_view kRedirection = " 1><LOG_DIR>/stdout 2><LOG_DIR>/stderr";
-    if (command.ends_with(kRedirection)) {
-      command.replace(command.size() - kRedirection.size(), kRedirection.size(),
-                      R"( 1>"$LOG_DIRS/stdout" 2>"$LOG_DIRS/stderr")");
-    }
-    return QuotedLiteral(command);
-  }
+  if (IsTuskProgram(context)) return QuotedLiteral(command);
   ASSIGN_OR_RETURN(command, ExpandPlaceholders(command));
   if (!awkward.empty()) command = WithQuotedValues(command, awkward);
   RETURN_IF_ERROR(CheckLength("the container's expanded command", command, kMaxLaunchBytes));

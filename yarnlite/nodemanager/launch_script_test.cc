@@ -142,18 +142,6 @@ TEST_F(LaunchScriptTest, TheNodesFoldersStayOneWordWhateverQuotesAreOpen) {
   }
 }
 
-TEST_F(LaunchScriptTest, ADriverOfAnEarlierVersionLogsIntoAFolderWithASpace) {
-  LaunchScriptInput input = Input();
-  input.log_dir = dir_.File("my logs");
-  std::filesystem::create_directory(input.log_dir);
-  ContainerLaunchContext context;
-  context.service_data = {{"tusk_files", "secret"}};
-  context.commands = {"echo word 1><LOG_DIR>/stdout 2><LOG_DIR>/stderr"};
-  EXPECT_EQ(Output(input, context), "");
-  EXPECT_EQ(std::filesystem::file_size(input.log_dir + "/stdout"), 5u);
-  EXPECT_FALSE(std::filesystem::exists(dir_.File("my")));
-}
-
 TEST_F(LaunchScriptTest, PlaceholdersCannotBlowAScriptUp) {
   ContainerLaunchContext context;
   context.commands.assign(200'000, "<ADD_OPENS>");

@@ -116,7 +116,6 @@ struct Attempt {
   State state = State::kScheduled;
   bool registered = false;  // with this ResourceManager
   bool restored = false;    // it began under an earlier one
-  int refused_calls = 0;    // because it had not registered
   std::string host = "N/A";
   int rpc_port = -1;
   std::string tracking_url;

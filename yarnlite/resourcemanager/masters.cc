@@ -11,8 +11,6 @@ namespace {
 
 // What a container's end tells of why its application killed it.
 constexpr size_t kMaxReason = 1000;
-// Drivers of older releases never register again, and repeat their call twice a second.
-constexpr int kMaxRefusedCalls = 25;
 
 // Whether a master that ended so has failed, as Hadoop's RMAppAttemptImpl counts it.
 bool CountsAsFailure(int exit_code) {
@@ -317,15 +315,7 @@ std::optional<StatusOr<AllocateAnswer>> ResourceManager::AllocateLocked(
   Attempt* attempt = *caller;
   if (attempt->state == Attempt::State::kFinishing) return AttemptGone(id);
   Application* application = applications_.Find(id.application);
-  if (!attempt->registered) {
-    if (attempt->restored && application->is_tusk() &&
-        ++attempt->refused_calls == kMaxRefusedCalls) {
-      AttemptFailedLocked(
-          application, attempt, exit_status::kKilledByResourceManager,
-          "Its version of Tusk cannot go on after a restart of the ResourceManager: upgrade it");
-    }
-    return NotRegistered(id);
-  }
+  if (!attempt->registered) return NotRegistered(id);
   AllocateSession& session = attempt->session;
   if (AllocateDone held = session.TakeHeld()) {
     outbox_.Reply([held = std::move(held), answer = session.EmptyAnswer()] { held(answer); });
@@ -368,8 +358,7 @@ StatusOr<bool> ResourceManager::FinishMaster(const ApplicationAttemptId& id, Fin
     ASSIGN_OR_RETURN(Attempt * attempt, CallerLocked(id));
     if (attempt->state == Attempt::State::kFinishing) return true;
     Application* application = applications_.Find(id.application);
-    // An older driver would not ask again, and its finished program would run a second time.
-    if (!attempt->registered && !(attempt->restored && application->is_tusk())) {
+    if (!attempt->registered) {
       return FailedPreconditionError(
           "Application Master is trying to unregister before registering for: " +
               id.application.ToString(),

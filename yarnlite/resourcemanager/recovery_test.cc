@@ -241,21 +241,10 @@ TEST_F(RunningRecoveryTest, AMasterKeepsItsTokenAndIsToldToRegisterAgain) {
   EXPECT_THAT(*allocated_, HasReason(Reason::kApplicationMasterNotRegistered));
 }
 
-TEST_F(RunningRecoveryTest, OnlyTusksDriversMayFinishWithoutRegisteringAgain) {
-  const ApplicationAttemptId java = RunMaster("MAPREDUCE");
-  Pass(1);
+TEST_F(RunningRecoveryTest, AMasterMustRegisterAgainBeforeItFinishes) {
   Restart();
-  EXPECT_OK(rm_->FinishMaster(attempt_, FinalStatus::kSucceeded, "", ""));
-  EXPECT_THAT(rm_->FinishMaster(java, FinalStatus::kSucceeded, "", ""),
+  EXPECT_THAT(rm_->FinishMaster(attempt_, FinalStatus::kSucceeded, "", ""),
               HasReason(Reason::kApplicationMasterNotRegistered));
-}
-
-TEST_F(RunningRecoveryTest, AnOlderDriverThatNeverRegistersAgainIsStartedAnew) {
-  Restart();
-  for (int i = 0; i < 26; ++i) Allocate(attempt_, 1);
-  EXPECT_THAT(*allocated_, HasReason(Reason::kApplicationAttemptNotFound));
-  EXPECT_EQ(Report(attempt_.application).state, ApplicationState::kAccepted);
-  EXPECT_THAT(Report(attempt_.application).diagnostics, HasSubstr("upgrade it"));
 }
 
 TEST_F(RunningRecoveryTest, ContainersAreAdoptedAndNewOnesNeedNoSync) {

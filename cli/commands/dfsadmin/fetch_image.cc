@@ -21,7 +21,7 @@ constexpr Duration kPatience = std::chrono::minutes(10);
 
 constexpr Duration kQuestionLimit = std::chrono::seconds(3);
 
-// A standby's namespace may be out of date, and one of an earlier release would send it all the same.
+// A standby's namespace may be out of date, so only the active NameNode sends it.
 StatusOr<HostPort> FindActive(FileSystem* fs, const std::vector<HostPort>& servers) {
   if (servers.size() == 1) return servers.front();
   RETURN_IF_ERROR(fs->GetFsStats().status());  // waits for the end of a failover
