@@ -30,13 +30,9 @@ constexpr size_t kSampleSplitsPerReducer = 2;
 constexpr size_t kFewestSampleSplits = 10;
 
 // The engine reads these when the program starts.
-constexpr std::string_view kKeysOfProgram[] = {"mapreduce.task.timeout",
-                                               "mapreduce.map.maxattempts",
-                                               "mapreduce.reduce.maxattempts",
-                                               "mapreduce.map.speculative",
-                                               "mapreduce.reduce.speculative",
-                                               "dfs.replication",
-                                               "dfs.blocksize"};
+constexpr std::string_view kKeysOfProgram[] = {
+    "mapreduce.task.timeout", "mapreduce.map.maxattempts", "mapreduce.reduce.maxattempts",
+    "mapreduce.map.speculative", "mapreduce.reduce.speculative"};
 
 // Returns the tasks that read `count` evenly spaced bytes of the input, so no large split is missed.
 // For each, `weights` gets for how many of its size it stands.

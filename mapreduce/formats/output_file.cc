@@ -1,5 +1,7 @@
 #include "mapreduce/formats/output_file.h"
 
+#include "common/config/block_keys.h"
+#include "common/config/configuration.h"
 #include "mapreduce/formats/file_input.h"
 #include "mapreduce/formats/file_systems.h"
 
@@ -13,6 +15,22 @@ StatusOr<CompressionFormat> OutputCompression(const std::optional<std::string>& 
   return format;
 }
 
+StatusOr<CreateOptions> OutputCreateOptions(const JobOptions& options) {
+  // The directory is there, unless the job was given up: then it must not come back.
+  CreateOptions create{.create_parent = false};
+  Configuration conf;
+  if (const auto replication = options.Get(keys::kReplication.name)) {
+    conf.Set(keys::kReplication.name, *replication);
+    ASSIGN_OR_RETURN(const int64_t replicas, conf.Get(keys::kReplication));
+    create.replication = static_cast<int32_t>(replicas);
+  }
+  if (const auto block_size = options.Get(keys::kBlockSize.name)) {
+    conf.Set(keys::kBlockSize.name, *block_size);
+    ASSIGN_OR_RETURN(create.block_size, conf.Get(keys::kBlockSize));
+  }
+  return create;
+}
+
 Status OutputFile::Open(TaskContext& task, const std::string& name, const JobOptions& options) {
   ASSIGN_OR_RETURN(const CompressionFormat format,
                    OutputCompression(JobSetting(task, options, output_option::kCompress),
@@ -22,9 +40,9 @@ Status OutputFile::Open(TaskContext& task, const std::string& name, const JobOpt
   }
   ASSIGN_OR_RETURN(const std::string directory, task.OutputDirectory());
   ASSIGN_OR_RETURN(FileSystem* const fs, FileSystemOf(task.file_system(), directory));
-  // The directory is there, unless the job was given up: then it must not come back.
-  ASSIGN_OR_RETURN(file_, fs->Create(directory + "/" + name + std::string(FormatExtension(format)),
-                                     {.create_parent = false}));
+  ASSIGN_OR_RETURN(const CreateOptions create, OutputCreateOptions(options));
+  const std::string path = directory + "/" + name + std::string(FormatExtension(format));
+  ASSIGN_OR_RETURN(file_, fs->Create(path, create));
   return Status::Ok();
 }
 

@@ -28,6 +28,9 @@ inline constexpr const char* kCodec = "mapreduce.output.fileoutputformat.compres
 TUSK_EXPORT StatusOr<CompressionFormat> OutputCompression(
     const std::optional<std::string>& compress, const std::optional<std::string>& codec);
 
+// How a job's output files are created: with the job's own dfs.replication and dfs.blocksize, if it has them.
+StatusOr<CreateOptions> OutputCreateOptions(const JobOptions& options);
+
 class TUSK_EXPORT OutputFile {
  public:
   // A compressed file's name gets the codec's extension.

@@ -103,7 +103,7 @@ Status SequenceFileWriter::Open(TaskContext& task, const JobOptions& options,
   ASSIGN_OR_RETURN(
       const int64_t block_bytes,
       SizeOption(settings, output_option::kSequenceBlockBytes, SequenceEncoder::kBlockBytes));
-  JobOptions as_it_is;
+  JobOptions as_it_is = options;
   as_it_is.Set(output_option::kCompress, "false");
   RETURN_IF_ERROR(file_.Open(task, name, as_it_is));
   encoder_.Begin(std::move(header), file_.buffer(), block_bytes);

@@ -112,6 +112,9 @@ refused_at_once "=org.apache.hadoop.mapred.SequenceFileAsBinaryInputFormat is no
 refused_at_once "org.apache.hadoop.mapred.lib.TokenCountMapper: Java classes are not supported" \
   $streaming -mapper org.apache.hadoop.mapred.lib.TokenCountMapper
 refused_at_once "tusk.input.encoding=KLINGON: no such encoding" $run -D tusk.input.encoding=klingon wordcount /text /out
+for key in mapreduce.job.encrypted-intermediate-data mapreduce.shuffle.ssl.enabled; do
+  refused_at_once "$key=true" $run -D $key=true wordcount /text /out
+done
 refused_at_once 'codec "lzo" is not known' $run -D mapred.output.compress=true \
   -D mapreduce.output.fileoutputformat.compress.codec=lzo wordcount /text /out
 refused_at_once "hadoop jar: Java programs need Hadoop's jars: run \`tusk install hadoop\`" env -u HADOOP_HOME hadoop jar wordcount.jar /text /out
