@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(tusk VERSION 0.2.0 LANGUAGES CXX C)
+project(tusk VERSION 0.3.0 LANGUAGES CXX C)
 
 option(TUSK_TESTS "Build unit and integration tests" ON)
 option(TUSK_BENCH "Build the benchmarks below bench/" OFF)

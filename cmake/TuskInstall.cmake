@@ -66,7 +66,7 @@ install(DIRECTORY examples DESTINATION share/tusk USE_SOURCE_PERMISSIONS
         PATTERN hadoop EXCLUDE PATTERN CMakeLists.txt EXCLUDE PATTERN *_test.cc EXCLUDE PATTERN __pycache__ EXCLUDE)
 install(DIRECTORY tests/out_of_tree/initials DESTINATION share/tusk/examples)
 install(FILES ${PROJECT_BINARY_DIR}/hadoop-streaming.jar DESTINATION share/tusk)
-install(FILES README.md DESTINATION share/doc/tusk)
+install(FILES README.md CHANGELOG.md DESTINATION share/doc/tusk)
 install(DIRECTORY docs DESTINATION share/doc/tusk)
 foreach(command ${commands})
   install(FILES packaging/completions/tusk.sh DESTINATION share/bash-completion/completions RENAME ${command})
