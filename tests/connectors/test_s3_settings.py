@@ -145,6 +145,13 @@ def test_an_error_after_the_status_200_fails_a_copy_and_a_page_that_is_no_listin
         lake.children("/a")
 
 
+def test_a_copy_fails_if_the_status_200_has_no_result(mock):
+    lake = bucket(mock, {**KEYS, "fs.s3a.attempts.maximum": "1"})
+    with pytest.raises(OSError, match="status 200"):
+        lake.copy_from(lake, "/a", "/b", 1)
+    assert len(mock.requests) == 2
+
+
 def test_a_servers_certificate_must_be_trusted(mock, monkeypatch):
     command = "openssl req -x509 -newkey ed25519 -nodes -subj /CN=s3 -addext subjectAltName=IP:127.0.0.1"
     subprocess.run([*command.split(), "-keyout", "key.pem", "-out", "own.pem"], check=True, capture_output=True)
@@ -180,6 +187,7 @@ def test_keys_become_headers(mock):
         "x-amz-request-payer": "requester",
         "user-agent": "nightly, Tusk",
     }
+    mock.of_bucket = 200, "<CopyObjectResult><ETag>e</ETag></CopyObjectResult>"
     lake = bucket(mock, KEYS | keys)
     lake.create("/a").close()
     lake.copy_from(lake, "/a", "/b", 0)

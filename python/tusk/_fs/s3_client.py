@@ -27,7 +27,7 @@ from tusk._fs.s3_settings import S3Settings, aws_domain
 _FIRST_PAUSE_SECONDS = 0.5
 _LONGEST_PAUSE_SECONDS = 20
 _HOST_LABEL = re.compile(r"[a-z0-9][a-z0-9-]+[a-z0-9]")
-_TRANSIENT_STATUSES = (408, 429, 500, 502, 503, 504)
+_TRANSIENT_STATUSES = (200, 408, 429, 500, 502, 503, 504)
 _TRANSIENT_CODES = ("InternalError", "SlowDown", "RequestTimeout", "OperationAborted", "BadDigest")
 _BAD_TOKEN_CODES = ("ExpiredToken", "InvalidToken", "InvalidTokenId", "TokenRefreshRequired")
 _DETAIL_CHARACTERS = 300
@@ -38,9 +38,15 @@ def escaped(key: str) -> str:
     return quote(key, errors="surrogateescape")
 
 
-def _has_failed(method: str, response: Response) -> bool:
-    """A request that takes long gets the status 200 at once, and its error later."""
-    return response.status >= 300 or (method in ("PUT", "POST") and response.xml().tag == "Error")
+def _has_failed(method: str, query: Mapping[str, str], headers: Mapping[str, str], response: Response) -> bool:
+    """A request that takes long gets the status 200 at once, and later its result, an error or nothing."""
+    if response.status >= 300:
+        return True
+    if "x-amz-copy-source" in headers or (method == "POST" and "uploadId" in query):
+        return not response.xml().findtext("ETag")
+    if "uploads" in query:
+        return not response.xml().findtext("UploadId")
+    return method in ("PUT", "POST") and response.xml().tag == "Error"
 
 
 class Client:
@@ -84,7 +90,7 @@ class Client:
             region, clock_offset = self._route[0], self._clock_offset
             outcome = self._send(method, key, query, headers, body, working_seconds)
             if isinstance(outcome, Response):
-                if not _has_failed(method, outcome):
+                if not _has_failed(method, query, headers, outcome):
                     return outcome
                 if corrections < 2 and (self._adopt_region(outcome, region) or self._adopt_time(outcome, clock_offset)):
                     corrections += 1
