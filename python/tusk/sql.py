@@ -69,13 +69,6 @@ class Builder:
         return session
 
 
-class _AllSettings(dict):
-    """RuntimeConfig.getAll. Programs for earlier releases of Tusk call it, as that of a SparkConf."""
-
-    def __call__(self) -> list[tuple[str, str]]:
-        return list(self.items())
-
-
 class RuntimeConfig(SparkConf):
     """spark.conf: a copy of the context's settings, in which programs set keys of Spark SQL."""
 
@@ -99,8 +92,8 @@ class RuntimeConfig(SparkConf):
         return RUNTIME.get(key, STATIC.get(key))
 
     @property
-    def getAll(self) -> _AllSettings:  # type: ignore[override]
-        return _AllSettings(self._values)
+    def getAll(self) -> dict[str, str]:  # type: ignore[override]
+        return dict(self._values)
 
     def isModifiable(self, key: str) -> bool:
         from tusk._tables.sparks_keys import RUNTIME, STATIC

@@ -59,10 +59,6 @@ def test_every_setting_can_be_saved_and_restored(spark):
             spark.conf.set(key, before.get(key))
 
 
-def test_all_settings_can_still_be_called(spark):
-    assert dict(spark.conf.getAll()) == spark.conf.getAll
-
-
 def test_a_value_that_becomes_null_is_reported(spark, capsys):
     assert spark.createDataFrame([(0,), (1,)], "price double", verifySchema=False).first().price is None
     assert capsys.readouterr().err.count("warning: a Python int in `price` is no double") == 1

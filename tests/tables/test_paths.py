@@ -74,15 +74,6 @@ def own_session(submitted):
         yield
 
 
-def test_the_keys_of_earlier_releases_are_accepted(printed):
-    keys = {"spark.tusk.sql.testPath": "spill", "spark.tusk.sql.iteratorBuffer": "1k"}
-    with SparkSession.Builder().config(map=keys).getOrCreate():
-        assert [row.id for row in spark.range(1000).toLocalIterator()] == list(range(1000))
-        assert "in stages" in last_query()
-        assert spark.conf.get("spark.tusk.sql.iteratorBuffer") == "1k"
-    assert printed() == ""
-
-
 @sample_on_workers
 @pytest.mark.skipif(PATH != "workers", reason="it needs a cluster")
 def test_without_workers_a_large_sorted_write_runs_on_the_programs_machine():

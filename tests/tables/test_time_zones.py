@@ -92,14 +92,38 @@ def test_the_machines_zone_may_be_a_copied_file_or_a_rule(tmp_path):
 
 
 @pytest.mark.sample
-def test_a_dataframe_keeps_its_zone_and_a_mix_is_reported(spark, printed):
+def test_each_step_keeps_its_zone(spark, printed):
     with pinned(ZONE, "Asia/Tokyo"):
         hours = spark.range(1).selectExpr("id", f"hour({JULY}) AS h", f"string({JULY}) AS s")
     with pinned(ZONE, "UTC"):
         assert tuple(hours.where("h > 0").first()) == (0, 18, "2024-07-03 18:46:40")
-        assert printed() == ""
-        hours.selectExpr("h", f"hour({JULY})").collect()
-        assert "different time zones (Asia/Tokyo, UTC)" in printed()
+        mixed = hours.selectExpr("h", f"hour({JULY}) AS later")
+        assert tuple(mixed.first()) == (18, 9)
+        assert mixed.where("h > later").count() == 1
+        assert mixed.groupBy("h").agg(F.max("later")).collect() == [(18, 9)]
+        hours.createOrReplaceTempView("hours")
+        assert spark.sql(f"SELECT (SELECT max(h) FROM hours) - hour({JULY}) FROM range(1)").first()[0] == 9
+        both = f"SELECT h FROM hours UNION ALL SELECT hour({JULY}) FROM range(1) ORDER BY 1"
+        assert spark.sql(both).collect() == [(9,), (18,)]
+        assert spark.sql(f"SELECT id FROM range(1) WHERE hour({JULY}) + 9 IN (SELECT h FROM hours)").count() == 1
+        mixed.write.mode("overwrite").json("mixed")
+        assert spark.read.json("mixed").collect() == [(18, 9)]
+        assert hours.select("id").cache().where("h = 18").selectExpr(f"hour({JULY})").collect() == [(9,)]
+    with pinned(ZONE, "America/New_York"):
+        assert tuple(mixed.selectExpr("*", "hour(timestamp_seconds(1720000000 + h))").first()) == (18, 9, 5)
+    assert printed() == ""
+
+
+@pytest.mark.sample
+@pytest.mark.parametrize("bad", ["1 / id", "1 % id", "pmod(1, id)", "next_day(current_date(), string(id))"])
+def test_each_step_keeps_its_ansi_mode(spark, bad):
+    with pinned(ANSI, "false"):
+        lenient = spark.range(1).selectExpr("id", f"{bad} AS v")
+    with pinned(ANSI, "true"):
+        strict = spark.range(1).selectExpr("id", f"{bad} AS v")
+        assert lenient.selectExpr("v", "4 / (id + 2)").collect() == [(None, 2)]
+    with pinned(ANSI, "false"), pytest.raises(Exception, match="BY_ZERO|DAY_OF_WEEK"):
+        strict.selectExpr("v", "4 / id").collect()
 
 
 @pytest.mark.skipif(IS_HIVE, reason="Hive's views keep no settings")

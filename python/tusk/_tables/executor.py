@@ -15,7 +15,7 @@ import sys
 import threading
 import time
 from collections.abc import Callable, Generator, Iterator, Sequence
-from typing import Any, Protocol, TypeVar
+from typing import Any, NamedTuple, Protocol, TypeVar
 
 import pyarrow as pa
 from pyspark.sql.connect import proto
@@ -25,15 +25,17 @@ from tusk._driver import settings as keys
 from tusk._driver.jobs import DESCRIPTION, Job
 from tusk._driver.lineage import call_site
 from tusk._tables import explain, targets
+from tusk._tables.analysis.frames import Frame
 from tusk._tables.early_joins import with_early_joins
 from tusk._tables.files.scratch import Scratch
+from tusk._tables.formats.zone_offsets import check_far_timestamps
 from tusk._tables.lowering.target import SERIAL, Target
 from tusk._tables.lowering.translation import Translation
 from tusk._tables.plan import nodes
 from tusk._tables.plan.data_types import TIMESTAMP, arrow_type
 from tusk._tables.plan.expressions import Column, Expr, column_for, literal, numbers
 from tusk._tables.plan.nodes import Node
-from tusk._tables.planned_zones import check_far_timestamps, zone_of_query
+from tusk._tables.planned_settings import with_own_settings
 from tusk._tables.python_functions import WORKER_VARIABLE
 from tusk._tables.sail import failures
 from tusk._tables.sail.embedded import Setup
@@ -54,12 +56,19 @@ from tusk.util import local_properties
 
 # Tests set this key, so that their tiny tables take one of the paths that size otherwise chooses.
 PATH_KEY = "spark.tusk.sql.testPath"
-PATHS = ("small", "parquet", "cores", "stages", "workers", "spill")  # The last is another name for stages.
+PATHS = ("small", "parquet", "cores", "stages", "workers")
 _POOL_PER_INPUT = 2  # Sail's threads get a query that holds rows only if their pool is so many times its input.
 _query_numbers = itertools.count(1)
 
 Item = TypeVar("Item")
-Attempt = Callable[[Target, Job, list[Translation]], Iterator[Item]]
+
+
+class _Plan(NamedTuple):
+    root: Node
+    settings: dict[str, str]  # Those in which Sail runs it.
+
+
+Attempt = Callable[[_Plan, Target, Job, list[Translation]], Iterator[Item]]
 
 
 class Session(Protocol):
@@ -70,6 +79,8 @@ class Session(Protocol):
     scratch: Scratch
     resolver: Any
     environment: dict[str, str]  # The variables of Sail's processes.
+
+    def checkpoint(self, frame: Frame) -> Frame: ...
 
 
 def _rows_taken_of(wanted: Node, root: Node) -> int | None:
@@ -167,7 +178,7 @@ class Executor:
     def target(self, node: Node) -> Target:
         if self._path == "parquet" or self._needs_one_thread(node):
             return SERIAL
-        if self._path in ("stages", "spill") or self.has_workers or reads_cached_rows(to_compute(node)):
+        if self._path == "stages" or self.has_workers or reads_cached_rows(to_compute(node)):
             return self._in_stages
         context = self._session.context
         fits = _POOL_PER_INPUT * self.size(node) <= pool_bytes(context._conf) or not targets.holds_many_rows(node)
@@ -196,11 +207,11 @@ class Executor:
     ) -> Generator[pa.RecordBatch, None, None]:
         """Gives at least one batch, and holds only few at a time. A `quiet` query is small, and is not on the page."""
 
-        def attempt(target: Target, query: Job, translations: list[Translation]) -> Iterator[pa.RecordBatch]:
+        def attempt(plan: _Plan, target: Target, query: Job, translations: list[Translation]) -> Iterator[pa.RecordBatch]:
             if target.in_stages:
-                batches = self._planner(node, target, query, translations).batches(node, columns)
+                batches = self._planner(plan, target, query, translations).batches(plan.root, columns)
             else:
-                batches = self._in_sail(node, target, query, translations, node, columns)
+                batches = self._in_sail(plan, target, query, translations, plan.root, columns)
             return self._conformed(batches, columns)
 
         return self._attempts(node, columns, text, attempt, quiet)
@@ -208,13 +219,13 @@ class Executor:
     def discard(self, node: Node, columns: Sequence[Expr]) -> None:
         """Computes the rows, and keeps none."""
 
-        def attempt(target: Target, query: Job, translations: list[Translation]) -> Iterator[None]:
+        def attempt(plan: _Plan, target: Target, query: Job, translations: list[Translation]) -> Iterator[None]:
             if target.in_stages:
-                planner = self._planner(node, target, query, translations)
-                relation = planner.in_order(node, numbers(columns))
+                planner = self._planner(plan, target, query, translations)
+                relation = planner.in_order(plan.root, numbers(columns))
                 planner.runner.discard(relation, relation.columns(numbers(columns)))
             else:
-                collections.deque(self._in_sail(node, target, query, translations, node, columns), maxlen=0)
+                collections.deque(self._in_sail(plan, target, query, translations, plan.root, columns), maxlen=0)
             return iter(())
 
         list(self._attempts(node, columns, "", attempt))
@@ -222,10 +233,10 @@ class Executor:
     def cache(self, node: Node, columns: Sequence[Column], level: StorageLevel) -> CachedRows | None:
         """Has the engine keep the rows. Returns None if they cannot pass through stages."""
 
-        def attempt(target: Target, query: Job, translations: list[Translation]) -> Iterator[CachedRows]:
+        def attempt(plan: _Plan, target: Target, query: Job, translations: list[Translation]) -> Iterator[CachedRows]:
             if target.in_stages:
-                planner = self._planner(node, target, query, translations)
-                relation = planner.plan(node, Request(numbers(columns), in_order=True))
+                planner = self._planner(plan, target, query, translations)
+                relation = planner.plan(plan.root, Request(numbers(columns), in_order=True))
                 yield CachedRows(planner.runner.store(relation, columns, level), relation, self._fetch)
 
         found = list(self._attempts(node, columns, "cache", attempt, target=self._in_stages))
@@ -246,6 +257,8 @@ class Executor:
         target: Target | None = None,
     ) -> Generator[Item, None, None]:
         self.prepare(node)
+        plan = _Plan(*with_own_settings(self._session.settings, node, columns, self._session.checkpoint))
+        node = plan.root
         context = self._session.context
         if target is None:
             target = SERIAL if quiet and not reads_cached_rows(to_compute(node)) else self.target(node)
@@ -258,7 +271,7 @@ class Executor:
             while True:
                 translations: list[Translation] = []
                 try:
-                    for item in attempt(target, query, translations):
+                    for item in attempt(plan, target, query, translations):
                         has_given_rows = True
                         yield item
                     return
@@ -275,25 +288,22 @@ class Executor:
                     for translation in translations:
                         translation.scans.clear()  # It is in a cycle, and would keep a dropped cache's memory.
 
-    def _settings(self, root: Node) -> dict[str, str]:
-        return self._session.settings.for_sail(zone_of_query(self._session.settings, root))
-
     def _in_sail(
         self,
-        root: Node,
+        plan: _Plan,
         target: Target,
         query: Job,
         translations: list[Translation],
         node: Node,
         columns: Sequence[Expr],
     ) -> Generator[pa.RecordBatch, None, None]:
-        """Runs a part of the query `root` in a server beside the program, and adds its translation to the list."""
+        """Runs a part of the plan in a server beside the program, and adds its translation to the list."""
         server = self.server(target)
         relation, translation = self.translate(node, columns, target)
         translations.append(translation)
         thread = threading.current_thread()
         query.on_cancel = lambda: server.cancel(f"The query was cancelled {query.cancelled}", thread)
-        with contextlib.closing(server.execute(relation, self._settings(root))) as batches:
+        with contextlib.closing(server.execute(relation, plan.settings)) as batches:
             first = next(batches)
             # Sail skips a file that goes before it has planned the query. With the first batch, that is over.
             if not all(check() for check in translation.file_checks):
@@ -307,22 +317,22 @@ class Executor:
         with contextlib.closing(batches):
             for batch in batches:
                 arrays = [conformed(array, kind) for array, kind in zip(batch.columns, kinds)]
-                check_far_timestamps(self._session.settings, arrays)
+                check_far_timestamps(arrays, lambda: self._session.settings.zone)
                 yield pa.RecordBatch.from_arrays(arrays, names) if arrays else batch.select([])
 
-    def _planner(self, root: Node, target: Target, query: Job, translations: list[Translation]) -> StagePlanner:
+    def _planner(self, plan: _Plan, target: Target, query: Job, translations: list[Translation]) -> StagePlanner:
         serial = target._replace(in_stages=False, on_workers=False)
         now = literal(time.time_ns() // 1000, TIMESTAMP)
-        has_failed_here = self._needs_one_thread(root)
+        has_failed_here = self._needs_one_thread(plan.root)
 
         def runs_here(node: Node) -> bool:
             return not has_failed_here and self._needs_one_thread(node)
 
         def run_here(node: Node, columns: Sequence[Expr]) -> Generator[pa.RecordBatch, None, None]:
-            return self._conformed(self._in_sail(root, serial, query, translations, node, columns), columns)
+            return self._conformed(self._in_sail(plan, serial, query, translations, node, columns), columns)
 
         program = Program(self._substitute, runs_here, run_here, functools.partial(self._session.resolver.cast, now))
-        return StagePlanner(self._runner(target, self._settings(root), query), program)
+        return StagePlanner(self._runner(target, plan.settings, query), program)
 
     def _runner(self, target: Target, settings: dict[str, str], query: Job) -> Runner:
         context = self._session.context

@@ -15,6 +15,9 @@ from tusk._properties import is_true
 from tusk.errors import needs_spark
 
 ZONE_KEY = "spark.sql.session.timeZone"
+ANSI_KEY = "spark.sql.ansi.enabled"
+# The values of these two keys that any expression has depended on. A query may combine DataFrames of several sessions.
+PLANNED: set[tuple[str, str]] = set()
 DEFAULTS = {
     f"spark.sql.{key}": value
     for key, value in {
@@ -68,7 +71,7 @@ DEFAULTS = {
         "warehouse.dir": "spark-warehouse",
     }.items()
 }
-_FOR_SAIL = ("ansi.enabled", "mapKeyDedupPolicy", "execution.", "legacy.execution.")
+_FOR_SAIL = ("mapKeyDedupPolicy", "execution.", "legacy.execution.")
 # Our plans use Sail's size, which must not change with ANSI mode. The size that programs call handles null itself.
 _PINNED_IN_SAIL = {"spark.sql.legacy.sizeOfNull": "false"}
 # These would change results, and only their defaults are supported.
@@ -153,7 +156,6 @@ class Settings(Mapping[str, str]):
     def __init__(self, conf: Any) -> None:
         self._of_session = conf._values
         self._defaults = {**DEFAULTS, ZONE_KEY: time_zones.machine_zone_name()}
-        self.planned_zones: set[str] = set()  # The `standard_zone` of each expression that has depended on it.
 
     @property
     def _values(self) -> dict[str, str]:
@@ -243,11 +245,22 @@ class Settings(Mapping[str, str]):
         zone = time_zones.configured_zone(self[ZONE_KEY])
         return time_zones.standard_name(zone) if zone else self[ZONE_KEY]
 
+    def planned_zone(self) -> str:
+        """Returns the zone for an expression that is being planned, and that keeps it."""
+        zone = self.standard_zone
+        PLANNED.add((ZONE_KEY, zone))
+        return zone
+
+    def planned_ansi_mode(self) -> str:
+        mode = str(self.ansi).lower()
+        PLANNED.add((ANSI_KEY, mode))
+        return mode
+
     def fold(self, name: str) -> str:
         """Returns a name in the form in which names are compared."""
         return name if is_true(self._values.get("spark.sql.caseSensitive")) else name.lower()
 
-    def for_sail(self, zone: str = "") -> dict[str, str]:
+    def for_sail(self) -> dict[str, str]:
         from tusk._client.errors import warn_once
 
         for key, value in self.items():
@@ -259,4 +272,4 @@ class Settings(Mapping[str, str]):
             if name in WITHOUT_EFFECT and value.lower() not in WITHOUT_EFFECT[name][0].split():
                 warn_once(f"{key}={value} has no effect: {WITHOUT_EFFECT[name][1]}")
         passed = {key: value for key, value in self.items() if key.removeprefix("spark.sql.").startswith(_FOR_SAIL)}
-        return {**passed, **_PINNED_IN_SAIL, ZONE_KEY: zone or self.standard_zone}
+        return {**passed, **_PINNED_IN_SAIL, ZONE_KEY: self.standard_zone, ANSI_KEY: str(self.ansi).lower()}

@@ -141,7 +141,9 @@ class Resolver:
         item = _parse_template(template)
         resolver = _TemplateResolver(without_names, None, parameters)
         resolver.draw_keys = self.draw_keys
-        return resolver.resolve(item)
+        found = resolver.resolve(item)
+        is_new = found.follows_ansi and not found.ansi_mode and not self.in_template
+        return found.but(ansi_mode=self.settings.planned_ansi_mode()) if is_new else found
 
     def condition(self, item: Syntax) -> Expr:
         found = self.resolve(item)
@@ -426,6 +428,8 @@ class Resolver:
             ends = [self.resolve(end) if isinstance(end, Syntax) else end for end in (frame.lower, frame.upper)]
             frame = frame._replace(lower=ends[0], upper=ends[1])
         found = windows.over(self, function, keys, order, frame)
+        if frame and not frame.counts_rows and order and order[0].expr.type == D.TIMESTAMP:
+            found = found.but(zone=self.settings.planned_zone())
         return self._not_on_streams(found, found.label, "NON_TIME_WINDOW_NOT_SUPPORTED_IN_STREAMING")
 
     def _subquery(self, item: tree.ScalarSubquery | tree.Exists | tree.InSubquery) -> Expr:

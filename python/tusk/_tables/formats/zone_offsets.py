@@ -6,10 +6,12 @@ import datetime as dt
 import functools
 import os
 import time
-from collections.abc import Callable, Hashable
+from collections.abc import Callable, Hashable, Sequence
 from typing import Any
 
 import numpy as np
+import pyarrow as pa
+import pyarrow.compute as pc
 
 from tusk._client.errors import warn_once
 from tusk._tables.formats.time_patterns import SECOND, instant_of, offset_at
@@ -79,6 +81,15 @@ def warn_if_sail_differs(micros: np.ndarray, zone: dt.tzinfo) -> None:
             f"functions and casts do not follow the summer time of {zone} after the year 2099, so such a timestamp "
             "may be off by an hour. Use TIMESTAMP_NTZ for it, or a session time zone without summer time"
         )
+
+
+def check_far_timestamps(results: Sequence[pa.Array], zone: Callable[[], dt.tzinfo]) -> None:
+    """The zone is looked up only if it is needed, since an invalid one fails."""
+    for array in results:
+        if pa.types.is_timestamp(array.type) and array.type.tz:
+            micros = array.view(pa.int64())
+            if (pc.max(micros).as_py() or 0) >= END_OF_SAILS_RULES:
+                warn_if_sail_differs(micros.drop_null().to_numpy(), zone())
 
 
 def of_process(micros: np.ndarray) -> np.ndarray:

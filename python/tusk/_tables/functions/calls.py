@@ -185,7 +185,7 @@ def _depends_on_zone(use: Call, definition: Definition, found: Expr) -> bool:
 
 def build_labelled(use: Call) -> Expr:
     """Also gives it the label and the nullability that Spark shows. Calls in templates need neither."""
-    found = build(use)
+    found = use.in_this_mode(build(use))
     definition = FUNCTIONS[use.name]
     if _depends_on_zone(use, definition, found):
         found = use.in_this_zone(found)

@@ -217,4 +217,4 @@ def cast(c: Call, expr: Expr, kind: T.DataType, is_tried: bool = False) -> Expr:
         isinstance(side, T.NumericType) for side in sides
     ):
         found = c.in_this_zone(found)
-    return found.but(type=kind, nullable=nullable, label=expr.label)
+    return c.in_this_mode(found).but(type=kind, nullable=nullable, label=expr.label)

@@ -198,8 +198,11 @@ class Call:
         """Notes that its value depends on the time zone that is set now."""
         if isinstance(expr, (E.Literal, E.Column)):
             return expr
-        self.settings.planned_zones.add(zone := self.settings.standard_zone)
-        return expr.but(zone=zone)
+        return expr.but(zone=self.settings.planned_zone())
+
+    def in_this_mode(self, expr: Expr) -> Expr:
+        """Notes whether ANSI mode is on now, if Sail's result depends on that."""
+        return expr.but(ansi_mode=self.settings.planned_ansi_mode()) if expr.follows_ansi else expr
 
     def mismatch(self, why: str = "UNEXPECTED_INPUT_TYPE", detail: str = "") -> Exception:
         use = f"{self.name}({', '.join(arg.label for arg in self.written)})"

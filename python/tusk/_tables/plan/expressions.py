@@ -13,6 +13,11 @@ from tusk._tables.plan.data_types import BOOLEAN, DOUBLE, INT, LONG, NULL, STRIN
 
 CLOCKS = ("current_timestamp", "now", "localtimestamp", "current_date", "curdate")  # Functions of Sail.
 OCCURRENCE_MARK = "\0"  # In the name of a nondeterministic UDF, it precedes a number that each of its Columns has.
+# Sail computes these functions, and casts of strings, in another way in ANSI mode.
+_FOLLOWING_ANSI = frozenset(
+    "/ % div mod pmod abs negative bin ceil ceiling floor next_day percentile_disc sequence to_char to_varchar "
+    "date timestamp to_date to_timestamp to_timestamp_ltz to_timestamp_ntz to_unix_timestamp unix_timestamp".split()
+)
 _numbers = itertools.count(1)
 _NOT_CAST = (T.NullType, T.UserDefinedType, T.VariantType)
 
@@ -37,6 +42,7 @@ class Expr:
     """
 
     zone = ""  # The time zone in which it was planned, if its value depends on one.
+    ansi_mode = ""  # Likewise "true" or "false".
 
     def __init__(self, args: Sequence[Expr], type: DataType, nullable: bool = True, label: str = "") -> None:
         self.type = type
@@ -64,6 +70,7 @@ class Expr:
             self.doublings += 2
         elif is_call(self, "/", "%", "div"):  # Sail tests the divisor first.
             self.size += args[-1].size
+        self.follows_ansi: bool = any(arg.follows_ansi for arg in args) or _follows_ansi(self)
         self._classes: frozenset[Any] = frozenset([self.__class__]).union(*(arg._classes for arg in args))
         operands = tuple(sorted(args, key=hash)) if commutes(self) else self.args
         self._key = (self.__class__, self._fields(), operands)
@@ -91,6 +98,7 @@ class Expr:
         label: str | None = None,
         naming: Naming | None = None,
         zone: str | None = None,
+        ansi_mode: str | None = None,
     ) -> Self:
         """Returns it with another description. Sail must store the values of a new `type` like those of the old."""
         changed = self._copy()
@@ -100,6 +108,8 @@ class Expr:
         changed.naming = self.naming if naming is None else naming
         if zone is not None:
             changed.zone = zone
+        if ansi_mode is not None:
+            changed.ansi_mode = ansi_mode
         return changed
 
     def with_args(self: Self, args: Sequence[Expr]) -> Self:
@@ -422,6 +432,14 @@ def call(name: str, type: DataType, *args: Expr, nullable: bool | None = None) -
 def is_call(expr: Expr, *names: str) -> bool:
     """Whether it calls one of these functions of Sail."""
     return isinstance(expr, FunctionCall) and expr.function in names
+
+
+def _follows_ansi(expr: Expr) -> bool:
+    if isinstance(expr, Cast):
+        return not expr.or_null and expr.operand.type == STRING != expr.type
+    return isinstance(expr, FunctionCall) and (
+        expr.function in _FOLLOWING_ANSI or expr.function == "-" and len(expr.args) == 1
+    )
 
 
 def commutes(expr: Expr) -> bool:

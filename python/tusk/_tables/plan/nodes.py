@@ -281,6 +281,11 @@ class Python(Node):
         self.over, self.function, self.sides, self.outputs = over, function, sides, outputs
         super().__init__([side.node for side in sides], Layout(natural=True), outputs, (), keeps=False)
 
+    def with_children(self, *children: Node) -> Node:
+        changed: Any = super().with_children(*children)
+        changed.sides = [side._replace(node=child) for side, child in zip(self.sides, children)]
+        return changed
+
 
 ROW_BY_ROW = (Compute, Renumber, Filter, Explode)
 
