@@ -260,6 +260,11 @@ hdfsFile hdfsTuskCreateNew(hdfsFS fs, const char* path);
 int hdfsTuskRename(hdfsFS fs, const char* source, const char* target, int overwrite);
 /* Returns 1 if the user may write to the file or folder, and 0 if not. */
 int hdfsTuskMayWrite(hdfsFS fs, const char* path);
+/* Returns 1 if the file system of `path` has a trash, and makes the user's folder in it. Returns 0
+ * if it has none, or if `path` lies in it. */
+int hdfsTuskPrepareTrash(hdfsFS fs, const char* path);
+/* Moves `path` to the user's trash, where it lies as if it had been deleted at `deleted_as`. */
+int hdfsTuskMoveToTrash(hdfsFS fs, const char* path, const char* deleted_as);
 /* Gives `target` the permission and the ACL of `source`. Both are in the DFS. A folder that has an
  * ACL already, as from its parent's default, keeps those entries. If the NameNode has ACLs turned
  * off, only the permission is copied. */

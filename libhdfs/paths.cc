@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "client/trash.h"
+#include "common/protocol/trash.h"
 #include "libhdfs/errors.h"
 #include "libhdfs/handles.h"
 #include "libhdfs/hdfs.h"
@@ -135,6 +137,25 @@ int hdfsTuskMayWrite(hdfsFS fs, const char* path) {
   if (!place.ok()) return Fail(place.status());
   const auto allowed = place->files->MayAccess(place->path, tusk::FsAction::kWrite);
   return allowed.ok() ? static_cast<int>(*allowed) : Fail(allowed.status());
+}
+
+int hdfsTuskPrepareTrash(hdfsFS fs, const char* path) {
+  const auto place = Locate(fs, path);
+  if (!place.ok()) return Fail(place.status());
+  const auto interval = tusk::TrashInterval(fs->configuration(), *place->files);
+  if (!interval.ok()) return Fail(interval.status());
+  if (interval->count() == 0 || tusk::IsInTrash(tusk::TrashOf(*place->files), place->path))
+    return 0;
+  const tusk::Status made = tusk::MakeTrash(*place->files);
+  return made.ok() ? 1 : Fail(made);
+}
+
+int hdfsTuskMoveToTrash(hdfsFS fs, const char* path, const char* deleted_as) {
+  const auto place = Locate(fs, path);
+  if (!place.ok()) return Fail(place.status());
+  const auto original = Locate(fs, deleted_as);
+  if (!original.ok()) return Fail(original.status());
+  return ZeroOrFail(tusk::MoveToTrashAs(*place->files, place->path, original->path).status());
 }
 
 int hdfsTuskCopyAccess(hdfsFS fs, const char* source, const char* target) {

@@ -4,35 +4,12 @@
 #include <cstdio>
 
 #include "cli/commands/dfs/shell_command.h"
+#include "client/trash.h"
 #include "common/base/clock.h"
-#include "common/base/path.h"
-#include "common/config/core_keys.h"
 #include "common/protocol/trash.h"
 
 namespace tusk::cli {
 namespace {
-
-std::string TrashOf(const FileSystem& fs) {
-  return JoinPath(fs.HomeDirectory(), std::string(kTrashFolder));
-}
-
-class ClientTrashMover final : public TrashMover {
- public:
-  explicit ClientTrashMover(FileSystem* fs) : fs_(fs) {}
-
-  StatusOr<std::optional<FileStatus>> Find(const std::string& path) override {
-    return fs_->FindStatus(path);
-  }
-  Status MakeFolder(const std::string& path, FsPermission permission) override {
-    return fs_->Mkdirs(path, permission);
-  }
-  Status Move(const std::string& path, const std::string& target) override {
-    return fs_->Rename2(path, target, {.to_trash = true});
-  }
-
- private:
-  FileSystem* const fs_;
-};
 
 // One's own trash, seen by -expunge.
 class ClientTrash final : public TrashStore {
@@ -64,15 +41,6 @@ class ClientTrash final : public TrashStore {
 
 }  // namespace
 
-StatusOr<Duration> TrashInterval(const Configuration& configuration, FileSystem& fs) {
-  if (fs.protocol() == nullptr) return Duration(0);
-  ASSIGN_OR_RETURN(const auto defaults, fs.protocol()->GetServerDefaults());
-  if (defaults.trash_interval_minutes > 0) {
-    return Duration(std::chrono::minutes(defaults.trash_interval_minutes));
-  }
-  return configuration.Get(keys::kTrashInterval);
-}
-
 Status MoveToTrash(const PathItem& item) {
   FileSystem& fs = *item.fs;
   const std::string trash = TrashOf(fs);
@@ -81,9 +49,7 @@ Status MoveToTrash(const PathItem& item) {
     std::printf("Deleted %s\n", item.text.c_str());
     return Status::Ok();
   }
-  ClientTrashMover mover(&fs);
-  ASSIGN_OR_RETURN(const std::string target,
-                   MoveIntoTrash(&mover, trash, item.path, Clock::Real()->WallMillis()));
+  ASSIGN_OR_RETURN(const std::string target, MoveToTrashAs(fs, item.path, item.path));
   std::printf("Moved: '%s' to trash at: %s\n", UriOf(item).c_str(), (fs.uri() + target).c_str());
   return Status::Ok();
 }

@@ -6,6 +6,7 @@
 #include "cli/commands/dfs/shell_command.h"
 #include "cli/commands/dfs/trash.h"
 #include "client/path.h"
+#include "client/trash.h"
 #include "common/base/clock.h"
 #include "common/config/admin_keys.h"
 
