@@ -12,6 +12,7 @@ PACKAGE = os.path.dirname(os.path.abspath(__file__))
 # With this folder first on sys.path, `import pyspark` finds Tusk.
 SHIM = os.path.join(PACKAGE, "_shim")
 HADOOP_HOME_MARKER = ".tusk-hadoop-home"  # `tusk install hadoop` has laid out the folder that holds this file.
+TEST_CLUSTER_MARKER = ".tusk-test-cluster"  # It is in the configuration folder of a tusk.testing.Cluster.
 
 
 def home() -> str:
@@ -45,6 +46,15 @@ def cluster_configuration() -> str | None:
     if _is_unedited(folder):
         return None
     return folder if os.path.exists(os.path.join(folder, "yarn-site.xml")) else None
+
+
+def has_chosen_configuration() -> bool:
+    """Whether a variable, a login or the machine names site files. Those of a test's own cluster do not count."""
+    folder = configuration_folder()
+    if os.path.exists(os.path.join(folder, "core-site.xml")):
+        return not os.path.exists(os.path.join(folder, TEST_CLUSTER_MARKER))
+    hadoop_home = os.environ.get("HADOOP_HOME")
+    return hadoop_home is not None and os.path.exists(os.path.join(hadoop_home, HADOOP_HOME_MARKER))
 
 
 def _is_unedited(folder: str) -> bool:

@@ -12,7 +12,7 @@ import weakref
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any, ClassVar, NoReturn
 
-from tusk._driver import masters, settings
+from tusk._driver import default_file_system, masters, settings
 from tusk._driver.hadoop_configuration import HadoopConfiguration
 from tusk._driver.java_idioms import LOG_LEVELS, JavaContext, JavaName
 from tusk._driver.jobs import DESCRIPTION, GROUP, TAGS, Jobs
@@ -20,7 +20,7 @@ from tusk._driver.lineage import Node, call_site, checked_partitions
 from tusk._driver.process import DriverProcess
 from tusk._driver.shipping import AddedFiles
 from tusk._driver.sources import Sources
-from tusk._installation import SHIM, cluster_configuration, reachable_cluster
+from tusk._installation import SHIM
 from tusk._rdd.core import Core
 from tusk._rdd.transformations import union_of
 from tusk._requirements import uses_private_numpy
@@ -122,7 +122,7 @@ class SparkContext(Sources):
         self._hadoop = HadoopConfiguration(self._link, self._conf)
         if not self._on_cluster:  # The login to a secure cluster may differ from the Unix account.
             self._user = self._hadoop.get("mapreduce.job.user.name", self._user)
-            masters.warn_if_not_local(masters.named_file_system(self._conf))
+        self._first_file_system = default_file_system.at_start(self._conf, self._hadoop)
         self._conf.set("spark.app.id", self.applicationId).set("tusk.job.mode", mode)
         if not self._conf.contains("spark.driver.host"):
             self._conf.setAll((key, os.uname().nodename) for key in ("spark.driver.host", settings.REPORTED_HOST))
@@ -139,16 +139,10 @@ class SparkContext(Sources):
         for path in python_files:
             self.addPyFile(path)
 
-    @functools.cached_property
-    def _file_system_of_site(self) -> str:
-        """Returns the default file system of the site files that Spark would read too, or ""."""
-        file_system = self._hadoop.get("fs.defaultFS", "")
-        is_of_own_cluster = not file_system.startswith("file:") and reachable_cluster() != cluster_configuration()
-        return "" if is_of_own_cluster else file_system
-
-    def _note_local_path(self, conf: SparkConf | None = None) -> None:
-        """Is called when a path without a scheme is taken for a local file. `conf` is that of a session."""
-        masters.warn_if_not_local(masters.named_file_system(conf or self._conf) or self._file_system_of_site)
+    def _default_file_system(self, session_conf: SparkConf | None = None) -> str:
+        """Returns where a path without a scheme is: a URI such as hdfs://HOST:PORT, or "" for local files."""
+        changed = default_file_system.changed(self._conf, self._hadoop, session_conf)
+        return self._first_file_system if changed is None else changed
 
     @classmethod
     def _deferred(cls) -> SparkContext:

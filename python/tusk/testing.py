@@ -11,9 +11,10 @@ import sys
 import tempfile
 from collections.abc import Mapping
 from contextlib import ExitStack, suppress
+from pathlib import Path
 
 from tusk._environment import variable_set
-from tusk._installation import home
+from tusk._installation import TEST_CLUSTER_MARKER, home
 
 __all__ = ["Cluster"]
 
@@ -43,7 +44,8 @@ class Cluster:
     """A cluster of local processes, on free ports of the loopback device and in a temporary folder.
 
     It runs inside the `with` block, and HADOOP_CONF_DIR and TUSK_CONF_DIR name it for that time. `conf` has keys for
-    the site files. Entering raises RuntimeError, with the reason, if the cluster does not start.
+    the site files. Entering raises RuntimeError, with the reason, if the cluster does not start. Under a local
+    master, paths without a scheme stay local.
     """
 
     host: str
@@ -110,6 +112,7 @@ class Cluster:
         namenode = next(daemon for daemon in status["daemons"] if daemon["kind"] == "namenode")
         self.host, self.port, self.http_port = namenode["address"], namenode["ports"]["rpc"], namenode["ports"]["http"]
         self.conf_dir, self.log_dir = os.path.join(folder, "conf"), os.path.join(folder, "logs")
+        Path(self.conf_dir, TEST_CLUSTER_MARKER).touch()
         for name in _CONF_VARIABLES:
             cleanup.enter_context(variable_set(name, self.conf_dir))
         _forget_connections()

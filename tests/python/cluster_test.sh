@@ -11,8 +11,9 @@ start_cluster --workers 3 -D dfs.replication=1
 run_tutorial --mode disk
 
 echo "to be or not to be" | tusk dfs -put - /text
-tusk submit --master 'local[2]' "$sources/examples/python/word_count.py" hdfs:///text "$(conf_value fs.defaultFS)/counts"
+tusk submit --master 'local[2]' "$sources/examples/python/word_count.py" /text "$(conf_value fs.defaultFS)/counts"
 expect_equal "$(tusk dfs -cat '/counts/part-*' | sort | xargs)" "be 2 not 1 or 1 to 2"
-expect_failure tusk submit --master local "$sources/examples/python/word_count.py" /text
-expect_contains "$failure" "it exists in the DFS, but with a local master this path is a local file: write hdfs:///text"
+echo here >local.txt
+expect_failure tusk submit --master local "$sources/examples/python/word_count.py" local.txt
+expect_contains "$failure" "it exists on this machine: put it into the DFS, or write file://$PWD/local.txt"
 expect_nothing_left

@@ -74,7 +74,7 @@ tusk dfs -setfacl -m user:alice:rwx,default:user:bob:r-x /by-default-acl
 create_table alice /by-default-acl
 expect_contains "$(access_to /by-default-acl/_catalog/default)" $'\nuser:bob:r-x'
 
-echo "== only a user who may delete their home may overwrite it"
+echo "== nobody overwrites their home, even with the right to delete it"
 overwrite_home() {  # USER
   HADOOP_USER_NAME=$1 tusk sql --master local --conf "spark.sql.warehouse.dir=hdfs:///tmp/$1" \
     -e "INSERT OVERWRITE DIRECTORY 'hdfs:///user/$1' USING csv SELECT 1"
@@ -83,8 +83,8 @@ tusk dfs -setfacl -m user:bob:rwx /user
 expect_failure overwrite_home alice
 expect_contains "$failure" "is your home"
 expect_equal "$(as_alice "${hive[@]}")" alice
-overwrite_home bob
-expect_equal "$(tusk dfs -cat '/user/bob/*')" 1
+expect_failure overwrite_home bob
+expect_contains "$failure" "is your home"
 
 echo "== a relative path of the token file, though the job is submitted from another folder"
 echo 'print("submitted")' >plain.py

@@ -13,6 +13,7 @@ from variants import PATH
 
 CONF = {
     "spark.master": "local[2]",
+    "spark.hadoop.fs.defaultFS": "file:///",
     "spark.tusk.sql.testPath": "small",
     "spark.tusk.sql.smallInput": "1k",
     "spark.sql.files.maxPartitionBytes": "500k",

@@ -34,7 +34,8 @@ print(spark.read.parquet("report").count(), spark.range(3).columns)
 
 def test_mocks_may_come_before_the_first_table(scratch):
     (scratch / "early.py").write_text(EARLY_MOCKS)
-    output = subprocess.check_output(["tusk", "submit", "--master", "local[1]", "early.py"], text=True)
+    local = ["--master", "local[1]", "--conf", "spark.hadoop.fs.defaultFS=file:///"]
+    output = subprocess.check_output(["tusk", "submit", *local, "early.py"], text=True)
     assert output.splitlines() == ["1 False ['a']", "103 ['id']"]
 
 

@@ -10,7 +10,12 @@ from pyspark.sql import functions as F
 from tusk._tables.executor import Executor
 from tusk._tables.files import scans
 
-SPARK_CONF = {"spark.master": "local[2]", "spark.tusk.sql.testPath": "small", "spark.tusk.sql.smallInput": "1k"}
+SPARK_CONF = {
+    "spark.master": "local[2]",
+    "spark.hadoop.fs.defaultFS": "file:///",
+    "spark.tusk.sql.testPath": "small",
+    "spark.tusk.sql.smallInput": "1k",
+}
 LARGE, SMALL = 400_000, 30_000  # The smaller file is too large to travel inside the query, and is below 1 MB.
 
 

@@ -66,12 +66,12 @@ def parser() -> Parser:
 
 
 def _check_paths_are_unambiguous(context: Any) -> None:
-    """A local master means local paths, so `dfs -rm input` would delete another folder than a Hive user expects."""
+    """Beside an own cluster that nothing names, `dfs -rm input` would delete another folder than a Hive user expects."""
     wants_local_files = context._conf.get("spark.hadoop.fs.defaultFS", "").startswith("file:")
     has_hdfs = not context._hadoop.get("fs.defaultFS", "file:").startswith("file:")
-    if has_hdfs and not context._on_cluster and not wants_local_files:
+    if has_hdfs and not context._default_file_system() and not wants_local_files:
         sys.exit(
-            "hive: with a local master, paths and tables would be on this machine, not in HDFS: "
+            "hive: with a local master and no HADOOP_CONF_DIR, paths and tables would be on this machine, not in HDFS: "
             "use --master yarn, or confirm with --conf spark.hadoop.fs.defaultFS=file:///"
         )
 
@@ -107,7 +107,7 @@ def _start_session(warehouse: str | None) -> Any:
     key = "spark.sql.warehouse.dir"
     if warehouse:
         spark.conf.set(key, warehouse)
-    elif spark.sparkContext._on_cluster and not spark.conf.contains(key):
+    elif spark.sparkContext._default_file_system() and not spark.conf.contains(key):
         spark.conf.set(key, _default_warehouse(spark.sparkContext))
     return start(spark, is_hive=True).tables
 

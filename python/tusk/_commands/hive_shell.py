@@ -138,7 +138,7 @@ class Shell:
         self._report(f"Time taken: {time.monotonic() - began:.3f} seconds{fetched}")
 
     def _dfs(self, arguments: str) -> None:
-        file_system = [] if self._session.context._on_cluster else ["-fs", "file:///"]
+        file_system = ["-fs", self._session.context._default_file_system(self._session.conf) or "file:///"]
         _call([os.path.join(home(), "bin/tusk"), "dfs", *file_system, *shlex.split(arguments)], "dfs")
 
     def _source(self, path: str) -> None:

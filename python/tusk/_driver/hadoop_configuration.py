@@ -10,9 +10,11 @@ from tusk._driver.link import Link
 from tusk._driver.settings import S3_PREFIX
 from tusk.conf import SparkConf
 
+DEFAULT_FILE_SYSTEM = "fs.defaultFS"
 # Keys with these beginnings are looked at whenever files are read or written. The engine reads the others at its start.
 _OF_FILES = ("textinputformat.", "mapreduce.input.", "mapreduce.output.", "io.seqfile.", "tusk.input.")
 _RENAMED = {
+    "fs.default.name": DEFAULT_FILE_SYSTEM,
     "mapred.input.dir.recursive": "mapreduce.input.fileinputformat.input.dir.recursive",
     "mapred.max.split.size": "mapreduce.input.fileinputformat.split.maxsize",
     "mapred.min.split.size": "mapreduce.input.fileinputformat.split.minsize",
@@ -59,7 +61,7 @@ class HadoopConfiguration:
 
     def set(self, name: str, value: Any) -> None:
         key, text = _RENAMED.get(name, name), str(value).lower() if isinstance(value, bool) else str(value)
-        if not key.startswith((*_OF_FILES, S3_PREFIX)) and text != self.get(key, ""):
+        if not key.startswith((*_OF_FILES, S3_PREFIX, DEFAULT_FILE_SYSTEM)) and text != self.get(key, ""):
             print(
                 f"warning: {name} has no effect on a running context: give it at the start, as spark.hadoop.{name}",
                 file=sys.stderr,

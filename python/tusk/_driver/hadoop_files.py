@@ -8,7 +8,6 @@ import re
 from typing import TYPE_CHECKING, Any, NoReturn
 
 from tusk import _object_stores as s3
-from tusk._installation import cluster_configuration
 from tusk.errors import SparkException, needs_spark
 
 if TYPE_CHECKING:
@@ -99,9 +98,9 @@ class FileStatus(_JavaObject):
 class FileSystem(_JavaObject):
     """A path without a scheme belongs to the file system `prefix`. For "" that is the one that RDDs use."""
 
-    def __init__(self, context: SparkContext, prefix: str | None = "") -> None:
+    def __init__(self, context: SparkContext, prefix: str = "") -> None:
         self._context = context
-        self._prefix = prefix  # None: such a path is ambiguous.
+        self._prefix = prefix
 
     @staticmethod
     def get(context: SparkContext, *arguments: Any) -> FileSystem:
@@ -110,22 +109,17 @@ class FileSystem(_JavaObject):
             raise needs_spark("The JVM (FileSystem.get for another user)")
         *uris, conf = arguments
         changed = conf.options()
-        for named in (*map(str, uris), changed.get("fs.defaultFS", ""), changed.get("fs.default.name", "")):
+        for named in (*map(str, uris), changed.get("fs.defaultFS", "")):
             if prefix := _split_uri(named)[0]:
                 if conf is not context._hadoop:
                     s3.take_keys([prefix], conf._changed)
                 return FileSystem(context, prefix)
-        # With a local master our RDDs use local files, where Spark's would use a configured HDFS.
-        is_configured = cluster_configuration() or context._conf.contains("spark.hadoop.fs.defaultFS")
-        is_ambiguous = not context._on_cluster and is_configured and not conf.get("fs.defaultFS", "").startswith("file:")
-        return FileSystem(context, None if is_ambiguous else "")
+        return FileSystem(context)
 
     def _resolve(self, path: Path | str) -> str:
         text = str(path)
         if _split_uri(text)[0]:
             return text
-        if self._prefix is None:
-            raise SparkException(f"{text} could be local or in HDFS: begin it with file:// or hdfs://, or run on yarn")
         if not self._prefix:
             return self._context._path(text)
         base = os.getcwd() if self._prefix.startswith("file:") else f"/user/{self._context._user}"

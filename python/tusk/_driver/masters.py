@@ -8,13 +8,12 @@ import re
 import sys
 from pathlib import Path
 
-from tusk._installation import cluster_configuration, data_folder, reachable_cluster
+from tusk._installation import cluster_configuration, data_folder, has_chosen_configuration, reachable_cluster
 from tusk.conf import SparkConf
 from tusk.errors import SparkException
 
 MASTER = "spark.master"
 _DRIVER_HOST = "spark.driver.host"
-_DEFAULT_FILE_SYSTEM = ("spark.hadoop.fs.defaultFS", "spark.hadoop.fs.default.name", "fs.defaultFS", "fs.default.name")
 
 
 @functools.cache  # A suite of tests may start many contexts.
@@ -44,7 +43,7 @@ def choose(conf: SparkConf) -> None:
 def _default() -> str:
     if cluster_configuration():
         return "yarn"
-    if _own_cluster_runs():
+    if _own_cluster_runs() and not has_chosen_configuration():
         _say_once(
             "note: your cluster is running, but without a master this program runs locally, on local files: "
             "choose --master yarn or --master 'local[*]'"
@@ -76,18 +75,3 @@ def _replace_standalone(conf: SparkConf) -> None:
         conf.set(MASTER, "local[*]")
         line += "locally, as local[*], because no Tusk cluster is configured"
     _say_once(line)
-
-
-def named_file_system(conf: SparkConf) -> str:
-    """Returns the default file system that Spark's settings name, or ""."""
-    return next(filter(None, map(conf.get, _DEFAULT_FILE_SYSTEM)), "")
-
-
-def warn_if_not_local(file_system: str) -> None:
-    """Takes the default file system of a program with a local master. Spark would use it."""
-    if re.match(r"(?!file:)[\w+.-]+(:|$)", file_system) and file_system != "local":
-        shown = re.sub("//[^/]*@", "//", file_system)
-        _say_once(
-            f"warning: fs.defaultFS={shown} is ignored, and a path without a scheme is a local file, because the "
-            "master is local: write whole URIs, or use --master yarn"
-        )

@@ -14,6 +14,7 @@ from itertools import groupby
 from typing import TYPE_CHECKING, Any, cast
 
 from tusk import _object_stores as s3
+from tusk._driver.default_file_system import has_scheme
 from tusk._driver.hadoop_configuration import HadoopConfiguration
 from tusk._driver.lineage import Node, Split, call_site, checked_partitions
 from tusk._driver.link import Link
@@ -153,15 +154,19 @@ class Sources:
     newAPIHadoopRDD = hadoopRDD
 
     def _path(self, path: str, pattern: bool = False) -> str:
-        """Without a cluster, a relative path begins at the folder in which the program is now."""
+        """Returns what the engine takes for the path. Its own file system is the cluster's, or else the local one."""
         path = os.fspath(path)
         if not path:
             raise ValueError("Can not create a Path from an empty string")
-        if not self._on_cluster and not re.match(r"\w+:/", path):
-            self._context._note_local_path()
-        if self._on_cluster or re.match(r"(\w+:)?/", path):
+        system = self._context._default_file_system()
+        if system.startswith("hdfs:") and (without_host := re.fullmatch(r"hdfs:(?://)?(/(?!/).*)", path, re.DOTALL)):
+            path = without_host[1]
+        is_engines = system == (self._context._first_file_system if self._on_cluster else "")
+        if has_scheme(path) or (is_engines and (self._on_cluster or path.startswith("/"))):
             return path
-        return os.path.normpath(os.path.join(_literally(os.getcwd()) if pattern else os.getcwd(), path))
+        base = f"{self._hadoop.get('dfs.user.home.dir.prefix', '/user')}/{self._user}" if system else os.getcwd()
+        absolute = os.path.normpath(os.path.join(_literally(base) if pattern else base, path))
+        return absolute if is_engines else (system or "file://") + absolute
 
     def _paths(self, names: str) -> list[str]:
         return [self._path(path, pattern=True) for path in _between_commas(names)]
@@ -205,15 +210,15 @@ class Sources:
             raise
 
     def _found_elsewhere(self, name: str) -> str | None:
-        if re.match(r"\w+:/", name):
+        if has_scheme(name):
             return None
-        if self._on_cluster:
+        if self._context._default_file_system():
             there = f"file://{os.path.abspath(name)}"
             return f"it exists on this machine: put it into the DFS, or write {there}" if os.path.exists(name) else None
         there = "hdfs://" + os.path.normpath(os.path.join(f"/user/{self._user}", name))
         if not _exists_in_dfs(there):
             return None
-        return f"it exists in the DFS, but with a local master this path is a local file: write {there}"
+        return f"it exists in the DFS, but without HADOOP_CONF_DIR this path is a local file: write {there}"
 
     def _sequence_files(self, name: str, read: Callable, at_least: int | None, conf: dict | None = None) -> RDD:
         s3.refuse("Sequence files and pickle files", self._paths(name))

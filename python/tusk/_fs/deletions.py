@@ -13,7 +13,7 @@ from pyspark.sql.types import StructField
 
 from tusk._client.errors import analysis_error, error
 from tusk._fs import file_systems as fs
-from tusk._fs import partition_names, staging, stream_logs
+from tusk._fs import partition_names, protected_folders, staging, stream_logs
 from tusk._fs.committed_tree import CommittedTree, consistently
 from tusk._fs.partition_names import Values
 from tusk._fs.pending_commits import PENDING, SUCCESS
@@ -105,15 +105,6 @@ def _written(target: str, deletion: Deletion, new_files: Sequence[str], children
     return found
 
 
-def _is_protected_home(uri: str) -> bool:
-    """Spark's overwrite deletes the folder itself, which users may not do to their homes. Ours only empties it."""
-    if not uri.startswith("hdfs:"):
-        return False
-    user = fs.user(uri)
-    _, path = fs.split_uri(uri)
-    return path == f"/user/{user}" and not fs.may_write(fs.parent(uri))
-
-
 def _partly_changed(deleted: Sequence[str], new_files: Sequence[str]) -> set[str]:
     """Returns the folders that get or lose files, apart from those that are replaced as a whole."""
     replaced = set(deleted)
@@ -156,10 +147,9 @@ def doomed(target: str, deletion: Deletion, new_files: Sequence[str], children: 
                 add_folder(name)
 
     for root in roots:
+        if root:  # The whole folder is checked before a write begins.
+            protected_folders.check(below(target, root), "Leave that partition out.")
         add_folder(root)
-    if deletion.everything and files and _is_protected_home(target):
-        text = f"{target} is your home, and overwriting it would delete all your files. Name a folder in it."
-        raise analysis_error("LOCATION_ALREADY_EXISTS", text)
     if deletion.is_protected and (other := next(filter(deletion.is_protected, files), None)):
         text = (
             f"The table's relative path means {fs.shown(target)}, which holds other files, such as {other}. "

@@ -78,9 +78,6 @@ class Dfs:
     def user(self) -> str:
         return self._user
 
-    def may_write(self, path: str) -> bool:
-        return self._on_path("hdfsTuskMayWrite", path) == 1
-
     def status(self, path: str) -> Status:
         infos = self._on_path("hdfsGetPathInfo", path)
         try:

@@ -143,12 +143,6 @@ def _resolve(uri: str) -> tuple[Any, str]:
     return _system(system, os.environ.get(dfs_settings.VARIABLE, ""), os.getpid()), path
 
 
-def may_write(dfs_uri: str) -> bool:
-    """Asks the NameNode, which also knows the user's groups and the ACLs."""
-    system, path = _resolve(dfs_uri)
-    return system.may_write(path)
-
-
 def user(uri: str) -> str:
     """Returns the user as whom this process acts in the URI's file system: the owner of what it makes there."""
     system, _ = _resolve(uri)

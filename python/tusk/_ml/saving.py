@@ -64,7 +64,7 @@ def _stage(folder: str, spelled: str, write: Writer) -> None:
         write(spelled)
     finally:
         _saving.folder = outer
-        # On a cluster the folder is in the DFS, but `open` has taken the same path for a local one.
+        # The folder may be in the DFS, but `open` has taken the same path for a local one.
         has_local_files = not folder.startswith("file:") and os.path.isdir(spelled)
         if has_local_files:
             shutil.rmtree(spelled)

@@ -10,6 +10,7 @@ from itertools import islice
 from typing import Any
 
 from tusk import _object_stores as s3
+from tusk._driver.default_file_system import has_scheme, local_namesake
 from tusk._driver.hadoop_files import FileSystem
 from tusk._driver.settings import is_true
 from tusk._pickle_files import dumps_for_file
@@ -88,6 +89,13 @@ class Output(Pairs):
     def _needs_new_folder(self) -> bool:
         return is_true(self.ctx._conf, "spark.hadoop.validateOutputSpecs", True)
 
+    def _output_path(self, path: str) -> str:
+        output = self.ctx._path(path)
+        may_overwrite_here = not self._needs_new_folder() and not self.ctx._on_cluster and has_scheme(output)
+        if may_overwrite_here and (problem := local_namesake("The output", os.fspath(path), output)):
+            raise SparkException(problem)
+        return output
+
     def _save(self, sink: Callable, folder: str) -> None:
         """Without validateOutputSpecs the folder may exist. As in Spark, old parts that no new one replaces stay."""
         s3.refuse("Sequence files, pickle files and checkpoints", [folder])
@@ -110,7 +118,7 @@ class Output(Pairs):
     def saveAsTextFile(self, path: str, compressionCodecClass: str | None = None) -> None:
         """Writes str(record) as a line for each record."""
         options = _with_codec(self.ctx._hadoop.options(), compressionCodecClass)
-        self._save_lines("part-", options, self.ctx._path(path))
+        self._save_lines("part-", options, self._output_path(path))
 
     def saveAsPickleFile(self, path: str, batchSize: int = 10) -> None:
         """Writes records of any kind, for sc.pickleFile here or in Spark."""
@@ -118,7 +126,7 @@ class Output(Pairs):
 
     def _save_pickles(self, path: str, size: int | None) -> None:
         sink = partial(formats.write_sequence, "part-", self.ctx._hadoop.options(), ("NullWritable", "BytesWritable"))
-        self.mapPartitions(partial(_pickled, size))._save(sink, self.ctx._path(path))
+        self.mapPartitions(partial(_pickled, size))._save(sink, self._output_path(path))
 
     def saveAsSequenceFile(self, path: str, compressionCodecClass: str | None = None) -> None:
         """Writes pairs of numbers, strings, bytes or dicts for Java. The first pair decides the classes."""
@@ -136,7 +144,7 @@ class Output(Pairs):
         compressionCodecClass: str | None = None,
     ) -> None:
         """Writes pairs as Hadoop's TextOutputFormat or SequenceFileOutputFormat would."""
-        options, output = _with_codec(self.ctx._hadoop.options(conf), compressionCodecClass), self.ctx._path(path)
+        options, output = _with_codec(self.ctx._hadoop.options(conf), compressionCodecClass), self._output_path(path)
         prefix = "part-r-" if ".mapreduce." in outputFormatClass else "part-"
         if hadoop_format(outputFormatClass, keyConverter, valueConverter) == "Text":
             lines = self.flatMap(partial(_text_line, options.get(_SEPARATOR, self.ctx._hadoop.get(_SEPARATOR, "\t"))))

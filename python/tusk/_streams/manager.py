@@ -102,7 +102,8 @@ class StreamingQueryManager(streaming.StreamingQueryManager):
         if location is None and (parent := self._session.settings.get(_LOCATION_KEY)):
             location = f"{parent}/{request.name or uuid.uuid4()}"
         if location is not None:
-            uri = self._session.uri(location).removesuffix("/")  # Only a root ends with one.
+            uri = self._session.unambiguous_uri("The checkpoint", location)
+            uri = uri.removesuffix("/")  # Only a root ends with one.
             ephemeral.check_lasts(uri)
             return uri
         if request.needs_checkpoint:

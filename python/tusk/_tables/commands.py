@@ -49,6 +49,11 @@ class _Writer:
         else:
             self._save_as_table(parse_name(message.table.table_name))
 
+    def _output_uri(self) -> str:
+        if self._mode == "overwrite":
+            return self._session.unambiguous_uri("The output", self._path)
+        return self._session.uri(self._path)
+
     def _insert_into(self, parts: tuple[str, ...]) -> None:
         table = self._catalog.table(parts, "INSERT")
         overwrite = self._mode == "overwrite"
@@ -74,6 +79,7 @@ class _Writer:
             buckets = message.bucket_by
             table.buckets = [buckets.num_buckets, list(buckets.bucket_column_names), list(message.sort_column_names)]
         if self._path:
+            table.location = self._output_uri()
             self._catalog.place(table, self._path)
         if self._mode == "append" and self._catalog.find(parts):
             saving.append(self._catalog, table, self._frame, bool(message.source))
@@ -94,7 +100,7 @@ class _Writer:
             return
         if not self._path:
             raise error("IllegalArgumentException", "", f"'path' is not specified for the format {format}.")
-        uri = session.uri(self._path)
+        uri = self._output_uri()
         options = s3_access.take_options([uri], self._options)
         if self._mode != "ignore" or not writes.exists(uri):
             session.write(self._frame, format, uri, options, self._change(), self._partition_by)

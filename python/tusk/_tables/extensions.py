@@ -100,10 +100,8 @@ def new_folder(spark: SparkSession, path: str, overwrite: bool) -> Iterator[str]
     from tusk._tables.files import writes
 
     session = spark._tables.tables
-    uri = session.uri(path)
-    if overwrite:
-        session.catalog.store.check_outside(uri)
-    elif writes.exists(uri):
+    uri = deletable_uri(spark, path) if overwrite else session.uri(path)
+    if not overwrite and writes.exists(uri):
         raise already_saved(uri)
     change = commits.Change(deletions.Deletion(everything=overwrite), must_be_new=not overwrite, replaces_folder=True)
     with writes.staged(session, uri, change) as write:
@@ -112,8 +110,11 @@ def new_folder(spark: SparkSession, path: str, overwrite: bool) -> Iterator[str]
 
 
 def deletable_uri(spark: SparkSession, path: str) -> str:
-    """As `uri_of`, and refuses a folder that holds the catalog."""
-    uri = uri_of(spark, path)
+    """As `uri_of`, and refuses a folder that must not be deleted."""
+    from tusk._fs import protected_folders
+
+    uri = spark._tables.tables.unambiguous_uri("The output", path)
+    protected_folders.check(uri)
     spark._tables.tables.catalog.store.check_outside(uri)
     return uri
 

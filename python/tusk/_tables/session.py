@@ -14,6 +14,7 @@ from pyspark.sql import types as T
 from pyspark.sql.conversion import LocalDataToArrowConversion
 
 from tusk._client.errors import analysis_error, refusal
+from tusk._driver.default_file_system import local_namesake
 from tusk._fs import dfs_settings, s3_access
 from tusk._fs.commits import Change
 from tusk._properties import is_true
@@ -60,10 +61,14 @@ class Session:
         self.environment = environment
         self.views_of_query: dict[str, Frame] = {}  # The DataFrames in the braces of the current spark.sql().
         name = f".tusk-tables-{context.applicationId}-{os.urandom(4).hex()}"
-        self.scratch = Scratch(self.uri(name if context._on_cluster else f"file://{context._driver.folder}/{name}"))
+        dfs_home = f"{context._first_file_system or 'hdfs://'}/user/{context.sparkUser()}"
+        folder = dfs_home if context._on_cluster else f"file://{context._driver.folder}"
+        self.scratch = Scratch(self.uri(f"{folder}/{name}"))
         self.scratch.remove_abandoned()
         self.warehouse = self.uri(self.settings["spark.sql.warehouse.dir"])
-        self.catalog_folder = self._catalog_folder()
+        path = self._catalog_path()
+        self.catalog_folder = self.uri(path)
+        self.catalog_problem = self._local_namesake("The warehouse", path)  # Only uses of the catalog are refused.
         self.executor = Executor(self, server)
         self.caches = Caches(self)
         self.signatures = Signatures(self.executor.server)
@@ -85,11 +90,12 @@ class Session:
         clone.catalog = self.catalog.clone(clone)
         return clone
 
-    def _catalog_folder(self) -> str:
+    def _catalog_path(self) -> str:
         """The catalog needs atomic renames, so it is never in S3."""
         if not s3_access.is_s3(self.warehouse):
-            return self.warehouse
-        return self.uri(f"spark-warehouse/_s3/{self.warehouse.partition('://')[2]}")
+            return self.settings["spark.sql.warehouse.dir"]
+        path = f"spark-warehouse/_s3/{self.warehouse.partition('://')[2]}"
+        return f"file://{os.path.abspath(path)}" if s3_access.is_s3(self.uri(path)) else path
 
     @property
     def functions(self) -> dict[str, Any]:
@@ -100,21 +106,22 @@ class Session:
         self.scratch.remove()
 
     def uri(self, path: str) -> str:
-        """A path without a scheme is in the DFS on a cluster, and else a local one."""
+        """A path without a scheme is in the default file system."""
         scheme, authority, rest = re.fullmatch(
             r"(?:([a-zA-Z][\w+.-]*):(?=/)(?://([^/]*))?)?(.*)", os.fspath(path), re.DOTALL
         ).groups()  # type: ignore[union-attr]
         if not path:
             raise ValueError("Can not create a Path from an empty string")
+        default = self.context._default_file_system(self.conf)
+        if scheme is None and default:
+            return self.uri(default + os.path.normpath(os.path.join("/user", self.context.sparkUser(), rest)))
         if scheme and scheme.lower() in s3_access.SCHEMES:
             return s3_access.normalized(scheme, authority or "", rest)
         if scheme not in (None, "file", "hdfs"):
             raise refusal(f"The file system of {path}")
-        if scheme is None and not self.context._on_cluster:
-            self.context._note_local_path(self.conf)
-        if scheme == "file" or scheme is None and not self.context._on_cluster:
+        if scheme != "hdfs":
             return "file:///" + os.path.abspath(rest).lstrip("/")
-        default = self.context._hadoop.get("fs.defaultFS", "").rstrip("/")
+        default = default or self.context._hadoop.get("fs.defaultFS", "").rstrip("/")
         system = f"hdfs://{authority}" if authority else default
         is_secure = is_true(self.context._hadoop.get(dfs_settings.SECURE_MODE_KEY))
         if is_secure and dfs_settings.is_same_namenode(system, default):
@@ -122,6 +129,15 @@ class Session:
         if not system.startswith("hdfs://"):
             raise analysis_error("PATH_NOT_FOUND", f"No DFS is configured for {path}: set HADOOP_CONF_DIR.")
         return f"{system}/{os.path.normpath(os.path.join('/user', self.context.sparkUser(), rest)).lstrip('/')}"
+
+    def _local_namesake(self, what: str, path: str) -> str:
+        return "" if self.context._on_cluster else local_namesake(what, os.fspath(path), self.uri(path))
+
+    def unambiguous_uri(self, what: str, path: str) -> str:
+        """As `uri`, for data that is replaced or continued. A local master must not leave a local namesake behind."""
+        if problem := self._local_namesake(what, path):
+            raise analysis_error("AMBIGUOUS_PATH", problem)
+        return self.uri(path)
 
     def table(self, parts: tuple[str, ...]) -> Frame:
         return self.catalog.frame(parts, draws_anew=True)

@@ -31,7 +31,7 @@ def start(owner: Any, is_hive: bool = False) -> Any:
     context = owner.sparkContext
     environment = {dfs_settings.VARIABLE: dfs_settings.encode(context._hadoop.get, context.sparkUser())}
     os.environ.update(environment)
-    if context._on_cluster:
+    if context._default_file_system():
         interruption.CALLS.enable()
     server = Server(context, 1, environment)
     context._at_stop.append(server.stop)

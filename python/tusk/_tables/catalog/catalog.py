@@ -162,7 +162,7 @@ class Catalog:
 
     @property
     def store(self) -> Store:
-        return Store(self.session.warehouse, self.session.catalog_folder)
+        return Store(self.session.warehouse, self.session.catalog_folder, self.session.catalog_problem)
 
     @property
     def global_views(self) -> dict[str, View]:

@@ -116,7 +116,7 @@ class Definitions(ClauseParser):
         paths = [each for each in (path, table.options.pop("path", None)) if each is not None]
         if len(paths) != 1 or not paths[0].strip():
             raise analysis_error("", "INSERT OVERWRITE DIRECTORY needs one path: after DIRECTORY, or in OPTIONS.")
-        table.location = self.uri(paths[0], is_local)
+        table.location = self.uri(paths[0], True) if is_local else self.session.unambiguous_uri("The output", paths[0])
         return table
 
     def uri(self, path: str, is_local: bool) -> str:

@@ -13,7 +13,7 @@ import sys
 from collections.abc import Iterator
 
 from tusk._client.errors import analysis_error
-from tusk._fs import commits, s3_commits, staging
+from tusk._fs import commits, protected_folders, s3_commits, staging
 from tusk._fs import file_systems as fs
 from tusk._tables.catalog.store import Store, Table
 
@@ -38,6 +38,11 @@ def unpark(table: Table, home: str) -> None:
 
 
 def check_deletable(folder: str) -> None:
+    protected_folders.check(folder, "To keep the files, make the table external in `hive` first.")
+    _check_rights(folder)
+
+
+def _check_rights(folder: str) -> None:
     """Renaming a folder needs no rights in it, so those are tried out where it holds what others own."""
     user = fs.user(folder)
     found = fs.status(folder)
@@ -55,7 +60,7 @@ def check_deletable(folder: str) -> None:
             pass  # Rights are checked before quotas.
     for entry in entries:
         if entry.is_folder:
-            check_deletable(entry.uri)
+            _check_rights(entry.uri)
 
 
 def delete_unused(uri: str) -> None:

@@ -130,7 +130,9 @@ def _follow_file_system(fields: dict[str, Any], system: str) -> None:
 class Store:
     """Names are in lower case. Adding what exists is a FileExistsError."""
 
-    def __init__(self, warehouse: str, catalog_folder: str = "") -> None:
+    def __init__(self, warehouse: str, catalog_folder: str = "", problem: str = "") -> None:
+        """With a `problem`, every look into the catalog fails with that text."""
+        self._problem = problem
         self.warehouse = warehouse.rstrip("/")
         self._catalog_folder = catalog_folder.rstrip("/") or self.warehouse
         in_dfs = re.match("hdfs://[^/]+/", self._uri())
@@ -240,13 +242,19 @@ class Store:
     def _uri(self, *names: str) -> str:
         return "/".join([self._catalog_folder, "_catalog", *names])
 
+    def check_usable(self) -> None:
+        if self._problem:
+            raise analysis_error("AMBIGUOUS_PATH", self._problem)
+
     def _names(self, *names: str) -> list[str]:
+        self.check_usable()
         files = (entry.name for entry in file_systems.children(self._uri(*names)))
         return sorted(name[:-5] for name in files if name.endswith(".json") and _NAME.fullmatch(name[:-5]))
 
     def _read(self, *names: str) -> dict[str, Any] | None:
         if not all(map(_NAME.fullmatch, names)):
             return None
+        self.check_usable()
         uri = self._uri(*names) + ".json"
         try:
             found = json.loads(file_systems.read_bytes(uri))

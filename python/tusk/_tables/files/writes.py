@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pyspark.sql import types as T
 
 from tusk._client.errors import analysis_error, quoted
-from tusk._fs import ephemeral, file_systems, s3_commits, stream_logs
+from tusk._fs import ephemeral, file_systems, protected_folders, s3_commits, stream_logs
 from tusk._fs.commits import Change, Write
 from tusk._fs.deletions import Deletion
 from tusk._fs.partition_names import folders_above
@@ -41,6 +41,8 @@ def begin(target: str, change: Change) -> Write | S3Write:
     stream_logs.check_none_above(target)
     if not (change.must_be_new or change.deletion.everything):
         stream_logs.check_no_log(target)
+    if change.deletion.everything:
+        protected_folders.check(target)
     return S3Write(target, change) if file_systems.is_s3(target) else Write(target, change)
 
 

@@ -57,6 +57,7 @@ class HiveCatalog(Catalog):
     def __init__(self, session: Any) -> None:
         super().__init__(session)
         self._temporaries: Store | None = None
+        self.store.check_usable()
 
     @property
     def store(self) -> Store:

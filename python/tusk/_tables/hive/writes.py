@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Callable, Sequence
 
 from pyspark.sql import types as T
@@ -56,11 +55,6 @@ class Writes(HiveDefinitions):
     def _into_directory(self, is_local: bool) -> Destination:
         target = self.directory(is_local)
         uri = str(target.location)
-        if uri.startswith("file://"):
-            folder = os.path.realpath(uri.removeprefix("file://"))
-            for own in (os.getcwd(), os.path.realpath(os.path.expanduser("~"))):
-                if os.path.commonpath([folder, own]) == folder:
-                    raise analysis_error("", f"Overwriting {folder} would delete all of {own}. Name a new folder.")
 
         def write(rows: Frame) -> None:
             if target.format in ("hive-text", "hive-csv", "hive-sequence"):  # A join may give two columns one name.

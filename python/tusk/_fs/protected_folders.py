@@ -1,0 +1,81 @@
+"""The folders that no write or statement may empty: the working folder, homes, and fs.protected.directories."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import pwd
+import re
+
+from tusk._client.errors import analysis_error
+from tusk._fs import dfs_settings
+from tusk._fs import file_systems as fs
+
+_OUTPUT_NAME = re.compile(r"[._].*|part-.*|\d{6}_\d.*|.+=.+")
+_NAMENODES_REFUSAL = "Cannot delete/rename "
+
+
+def _local_homes(folder: str) -> list[str]:
+    """Returns those that may be in the folder: the user's, that of the folder's owner, and all in /home."""
+    homes = [os.path.expanduser("~")]
+    for uid in os.geteuid(), os.stat(folder).st_uid:
+        with contextlib.suppress(KeyError):
+            homes.append(pwd.getpwuid(uid).pw_dir)
+    return [*homes, folder] if "/home" in (folder, os.path.dirname(folder)) else homes
+
+
+def _local_reason(entry: fs.Entry) -> str:
+    folder = os.path.realpath(fs.split_uri(entry.uri)[1])
+    vital = {os.path.realpath(home): "the home" for home in _local_homes(folder) if os.path.isabs(home)}
+    with contextlib.suppress(FileNotFoundError):  # The working folder may have been deleted.
+        vital[os.getcwd()] = "the working folder"
+    for path, what in vital.items():
+        if os.path.commonpath([folder, path]) == folder:
+            return f"would delete all of {what} {path}"
+    return ""
+
+
+def _is_somebodys_home(entry: fs.Entry) -> bool:
+    """Programs also write to folders such as /user/output."""
+    if entry.name == entry.owner:
+        return True
+    names = [child.name for child in fs.children(entry.uri)]
+    return ".Trash" in names or not all(map(_OUTPUT_NAME.fullmatch, names))
+
+
+def _is_protected_by_namenode(uri: str) -> bool:
+    """Only the NameNode knows. It checks that first in a rename, and a rename to the same path changes nothing."""
+    try:
+        fs.rename(uri, uri)
+    except PermissionError as failure:
+        return _NAMENODES_REFUSAL in str(failure)
+    except (FileExistsError, FileNotFoundError):
+        pass
+    except OSError as failure:
+        if "snapshot" not in str(failure).lower():  # A folder with snapshots cannot be renamed, but can be emptied.
+            raise
+    return False
+
+
+def _dfs_reason(entry: fs.Entry) -> str:
+    path = fs.split_uri(entry.uri)[1]
+    keys = dfs_settings.decode(os.environ.get(dfs_settings.VARIABLE, "")).keys
+    for homes in "/user", os.path.normpath(keys.get("dfs.user.home.dir.prefix", "/user")):
+        if f"{homes}/".startswith(f"{path.rstrip('/')}/"):
+            return f"would delete all homes in {homes}"
+        if path == f"{homes}/{fs.user(entry.uri)}":
+            return "would delete all your files, since it is your home"
+        if os.path.dirname(path) == homes and _is_somebodys_home(entry):
+            return f"would delete all of the home of {entry.name}"
+    if _is_protected_by_namenode(entry.uri):
+        return "would delete files that are protected by fs.protected.directories"
+    return ""
+
+
+def check(uri: str, advice: str = "Name another folder.") -> None:
+    """Is called before all that a folder holds is deleted."""
+    entry = None if fs.is_s3(uri) else fs.status(uri)
+    if not entry or not entry.is_folder:
+        return
+    if reason := _local_reason(entry) if uri.startswith("file:") else _dfs_reason(entry):
+        raise analysis_error("UNSUPPORTED_OVERWRITE.PATH", f"Emptying {fs.shown(uri)} {reason}. {advice}")
