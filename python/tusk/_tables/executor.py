@@ -350,8 +350,7 @@ class Executor:
         memory = keys.size(conf, "spark.executor.memory", "1g")
         advised = keys.size(settings, "spark.sql.adaptive.advisoryPartitionSizeInBytes", "64m", "b")
         partition = max(min(advised, memory // 20), 1)
-        threshold_key = "spark.sql.autoBroadcastJoinThreshold"
-        broadcast = -1 if settings[threshold_key].startswith("-") else keys.size(settings, threshold_key, "", "b")
+        broadcast = settings.most_broadcast_bytes
         most_result = keys.size(conf, "spark.driver.maxResultSize", "1g", "b") or sys.maxsize
         limits = Limits(
             parallelism=self._session.context.defaultParallelism,

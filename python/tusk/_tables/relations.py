@@ -12,7 +12,7 @@ from pyspark.sql.pandas.types import from_arrow_schema
 
 from tusk._client.errors import analysis_error, error, quoted, refusal
 from tusk._tables import connectors, udt_functions
-from tusk._tables.analysis import event_times, queries, reshaping
+from tusk._tables.analysis import chosen_partitions, event_times, queries, reshaping
 from tusk._tables.analysis import projections as P
 from tusk._tables.analysis.columns import with_total_order
 from tusk._tables.analysis.combinations import join, set_operation
@@ -242,7 +242,7 @@ class RelationPlanner:
         return queries.limited(frame, None, message.offset)
 
     def _tail(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
-        count = queries.row_count(resolver, frame)
+        count = queries.row_count(resolver, frame.always_parsed())
         return queries.limited(frame, None, max(count - message.limit, 0))
 
     def _deduplicate(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:
@@ -439,8 +439,14 @@ class RelationPlanner:
         del message.arguments[:]
         message = udt_functions.converting(message, [frame.schema], schema)
         outputs = [new_column(field.dataType, True, field.name) for field in schema]
-        node = nodes.Python(over, PythonFunction(message.SerializeToString()), sides, outputs)
-        node.has_large_input = not self._session.is_small(frame.node)
+        layout = frame.node.layout
+        if over == "partitions":
+            stays = layout.chosen and not frame.node.is_streaming
+        else:
+            stays = chosen_partitions.hold_whole_groups(frame.node, exprs)
+        partition = new_column(D.INT, False) if stays else None
+        node = nodes.Python(over, PythonFunction(message.SerializeToString()), sides, outputs, partition)
+        node.has_large_input = not self._session.is_small(frame.node) or stays and layout.partitions > 1
         return Frame(with_total_order(node), map(Field, schema.names, outputs))
 
     def _map_partitions(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 from types import MappingProxyType
 from typing import Any
 
+from tusk._driver.settings import size
 from tusk._java import time_zones
 from tusk._properties import is_true
 from tusk.errors import needs_spark
@@ -227,6 +228,12 @@ class Settings(Mapping[str, str]):
     @property
     def ansi(self) -> bool:
         return self.is_on("ansi.enabled")
+
+    @property
+    def most_broadcast_bytes(self) -> int:
+        """Is -1 if only a hint makes a join broadcast a side."""
+        key = "spark.sql.autoBroadcastJoinThreshold"
+        return -1 if self[key].startswith("-") else size(self, key, "", "b")
 
     @property
     def has_summer_time(self) -> bool:

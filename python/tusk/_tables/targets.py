@@ -31,7 +31,9 @@ def takes_first_rows(node: Node) -> bool:
 
 
 def maps_each_partition(node: Node) -> bool:
-    return isinstance(node, nodes.Python) and node.over == "partitions" and node.has_large_input
+    if not isinstance(node, nodes.Python):
+        return False
+    return node.has_large_input and (node.over == "partitions" or node.layout.chosen)
 
 
 def _has_one_row_at_most(node: Node) -> bool:

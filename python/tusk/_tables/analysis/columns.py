@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from pyspark.sql import types as T
 
 from tusk._client.errors import analysis_error, refusal
-from tusk._tables.analysis import decorrelation, subqueries
+from tusk._tables.analysis import chosen_partitions, decorrelation, subqueries
 from tusk._tables.analysis.frames import Frame
 from tusk._tables.analysis.resolver import Resolver
 from tusk._tables.plan import data_types as D
@@ -78,11 +78,14 @@ def _place(node: Node, place: Expr, small: bool) -> Expr:
     return row_number() if partition is None else _row_id(partition, _number_in_partition(node, partition))
 
 
-def _windowed(layout: Layout, expr: E.Over) -> Layout:
+def _windowed(node: Node, expr: E.Over) -> Layout:
     """A window leaves the rows in the order of its keys."""
+    layout = node.layout
     if not expr.order_by and isinstance(expr.call, E.WindowCall):
         return layout._replace(natural=False)
     keys = (*map(SortKey, expr.partition_by), *expr.order_by)
+    if chosen_partitions.hold_whole_groups(node, expr.partition_by):
+        return chosen_partitions.within(layout, [*keys, *layout.order])
     if expr.partition_by and not layout.sorted_by:  # Keeping this order would cost a sort of all rows in one task.
         return Layout((*keys, *layout.order))
     return Layout((*keys, *layout.order), len(keys) + layout.sorted_by)
@@ -93,7 +96,10 @@ def with_total_order(node: Node) -> Node:
     if node.layout.order or node.is_streaming or node.outer:
         return node
     numbered = Columns(node, small=False)
-    (position,) = numbered.of([row_number()])
+    has_several = node.layout.chosen and node.layout.partitions > 1
+    (position,) = numbered.of([row_number(node.layout.columns() if has_several else ())])
+    if node.layout.chosen:
+        return nodes.Compute(numbered.node, [], chosen_partitions.within(node.layout, [SortKey(position)]))
     return nodes.Compute(numbered.node, [], node.layout._replace(order=(SortKey(position),)))
 
 
@@ -201,7 +207,7 @@ class Columns:
         if isinstance(expr, E.Over):
             args = [arg if isinstance(arg, E.Literal) else self.of([arg])[0] for arg in expr.call.args]
             expr = expr.with_args([expr.call.with_args(args), *self.of(expr.keys)])
-            layout = _windowed(self.node.layout, expr)
+            layout = _windowed(self.node, expr)
         else:
             expr = expr.with_args([self.plain(arg) for arg in expr.args])
             layout = self.node.layout

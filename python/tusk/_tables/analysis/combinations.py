@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from pyspark.sql import types as T
 
 from tusk._client.errors import analysis_error, quoted, refusal
-from tusk._tables.analysis import decorrelation
+from tusk._tables.analysis import chosen_partitions, decorrelation
 from tusk._tables.analysis.columns import Columns, columns_of, row_number, with_total_order
 from tusk._tables.analysis.frames import Field, Frame
 from tusk._tables.analysis.groups import Groups
@@ -44,7 +44,17 @@ def _layout(left: nodes.Node, right: nodes.Node, how: str, condition: Expr | Non
     return Layout((*(keys if how == "full" or not any(sized) else ()), *first.layout.order, *second.layout.order))
 
 
-def _join_node(left: Columns, right: Columns, how: str, conditions: Sequence[Expr]) -> nodes.Node:
+def _layout_without_shuffle(resolver: Resolver, left: nodes.Node, right: nodes.Node, how: str) -> Layout | None:
+    is_small = resolver.session.is_small(left) and resolver.session.is_small(right)
+    side = chosen_partitions.side_that_stays(left, right, how, resolver.settings.most_broadcast_bytes, is_small)
+    if side is None:
+        return None
+    other = right if side is left else left
+    partners = () if how in ("semi", "anti") else other.layout.order
+    return chosen_partitions.within(side.layout, [*side.layout.order, *partners])
+
+
+def _join_node(resolver: Resolver, left: Columns, right: Columns, how: str, conditions: Sequence[Expr]) -> nodes.Node:
     """Sail's joins take no subqueries or Python functions. Those are computed on one side, or else after the join."""
 
     def on_one_side(part: Expr) -> Expr | None:
@@ -66,7 +76,8 @@ def _join_node(left: Columns, right: Columns, how: str, conditions: Sequence[Exp
     condition = joined("and", parts) if parts or how != "inner" else None
     if len(conditions) == 1 and parts == conjuncts(conditions[0]):
         condition = conditions[0]  # It has the program's own text as its label.
-    layout = _layout(left.node, right.node, how, condition)
+    layout = _layout_without_shuffle(resolver, left.node, right.node, how)
+    layout = layout or _layout(left.node, right.node, how, condition)
     result = Columns(nodes.Join(left.node, right.node, how, condition, layout), small=True)
     if later:
         result.filter(joined("and", later))
@@ -101,7 +112,9 @@ def join(
             side.node = with_total_order(side.node)
         elif conditions and len(side.node.layout.order) > _MOST_ORDER_KEYS and not resolver.session.is_small(side.node):
             (rank,) = side.of([row_number()])
-            side.node = nodes.Compute(side.node, [], Layout((SortKey(rank),)))
+            layout = side.node.layout
+            by_rank = chosen_partitions.within(layout, [SortKey(rank)]) if layout.chosen else Layout((SortKey(rank),))
+            side.node = nodes.Compute(side.node, [], by_rank)
     if lateral and right.node.outer:
         if how not in ("inner", "left"):
             raise analysis_error("INVALID_LATERAL_JOIN_TYPE", "A lateral join is an inner, a cross or a left join.")
@@ -109,7 +122,7 @@ def join(
         arguments = dict(zip(values, left_input.of(list(values.values()))))
         right_input.node, matches = decorrelation.lateral(left_input.node, right.node, arguments)
         conditions += matches
-    node = _join_node(left_input, right_input, how, conditions)
+    node = _join_node(resolver, left_input, right_input, how, conditions)
     lefts = [field.nullable() if how in ("right", "full") else field for field in sides[0]]
     rights = [
         field.nullable() if how in ("left", "full") else field for field in sides[1] if how not in ("semi", "anti")
@@ -178,6 +191,12 @@ def _with_columns_of(resolver: Resolver, frame: Frame, model: Frame, allow_missi
     return project(resolver, frame, [*items, *others])
 
 
+def _keeps_partitions(inputs: Sequence[nodes.Node]) -> bool:
+    """Whether the program has chosen those of some input. They stay unless another input has no fixed ones."""
+    are_fixed = all(node.layout.partition is not None and not node.is_streaming for node in inputs)
+    return are_fixed and any(node.layout.chosen for node in inputs)
+
+
 def union(resolver: Resolver, frames: Sequence[Frame]) -> Frame:
     first, counts = frames[0], [len(frame.fields) for frame in frames]
     if len(set(counts)) > 1:
@@ -211,9 +230,14 @@ def union(resolver: Resolver, frames: Sequence[Frame]) -> Frame:
         False,
         partition,
         offset,
+        _keeps_partitions([frame.node for frame in frames]),
     )
     fields = (f._replace(column=column, origin=f.identity, qualifier=()) for f, column in zip(first.fields, outputs))
-    return Frame(nodes.Union(children, sides, [*outputs, partition, position], layout), fields, [first])
+    node: nodes.Node = nodes.Union(children, sides, [*outputs, partition, position], layout)
+    if common := chosen_partitions.common_partition([(frame.node, frame.columns) for frame in frames], outputs):
+        merged = first.node.layout._replace(partition=(column := column_for(common)))
+        node = nodes.Compute(node, [(column, common)], chosen_partitions.within(merged, layout.order))
+    return Frame(node, fields, [first])
 
 
 def set_operation(

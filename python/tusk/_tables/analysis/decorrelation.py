@@ -29,10 +29,12 @@ from tusk._tables.plan.expressions import (
     joined,
     literal,
     new_column,
+    numbers,
     test,
 )
 from tusk._tables.plan.nodes import Layout, Node
 from tusk._tables.plan.ordering import for_comparison, normalized
+from tusk._tables.plan.parsed_columns import always_parsing
 
 ROW_COUNT = aggregate("count", D.LONG, literal(1), nullable=False)
 # For each parameter of a plan, the column that holds its value.
@@ -76,7 +78,8 @@ def scalar_join(outer: Node, plan: Node, column: Expr, arguments: Keys) -> tuple
     if total.outer:
         outer, results = _Rewriter(outer, total, arguments).with_totals(outer, arguments, total)
     else:
-        results = {each: nodes.SingleValue(total, each) for each, _ in total.values}
+        alike = total.with_children(always_parsing(total.child, numbers(total.uses)))  # Each value reads it again.
+        results = {each: nodes.SingleValue(alike, each) for each, _ in total.values}
     return outer, value.rewritten({**arguments, **results}.get)
 
 

@@ -13,6 +13,7 @@ from tusk._tables.plan import nodes
 from tusk._tables.plan.data_types import INT, LONG, STRING
 from tusk._tables.plan.expressions import SortKey, column_for, new_column
 from tusk._tables.plan.nodes import Source
+from tusk._tables.plan.parsed_columns import always_parsing
 
 _DELAY_KEY = "spark.watermarkDelayMs"
 
@@ -83,6 +84,10 @@ class Frame:
 
     def over(self, node: nodes.Node) -> Frame:
         return Frame(node, self.fields, [self], self.hidden)
+
+    def always_parsed(self) -> Frame:
+        """Has the rows that `collect` gives, even for a query that uses only some of the columns."""
+        return self.over(always_parsing(self.node, E.numbers(self.columns)))
 
     def showing(self, fields: Iterable[Field], node: nodes.Node | None = None) -> Frame:
         fields = list(fields)

@@ -8,6 +8,7 @@ from pyspark.sql import types as T
 
 from tusk._client.errors import analysis_error, refusal
 from tusk._properties import is_true
+from tusk._tables.analysis import chosen_partitions
 from tusk._tables.analysis.columns import HASHED, columns_of, row_number
 from tusk._tables.analysis.frames import Frame
 from tusk._tables.analysis.resolver import Resolver
@@ -165,6 +166,19 @@ class Groups:
         is_first = test("==", row_number([*self._keys, *self._extra_keys, *args], args), literal(0, D.LONG))
         return aggregate(str(expr.function), expr.type, *(case(is_first, arg) for arg in args))
 
+    def _within_partitions(self, keys: Sequence[Column], values: Sequence[tuple[Column, Expr]]) -> nodes.Node:
+        """Without a shuffle, Spark's groups come by their first rows, unless it aggregates by sorting."""
+        layout = self._columns.node.layout
+        assert isinstance(layout.partition, Column)
+        order = ascending_by(keys)
+        sorts = any(is_python(expr) or isinstance(expr.type, T.StringType) for _, expr in values)
+        if self._resolver.session.is_small(self._columns.node) and not sorts:
+            first = aggregate("min", D.LONG, *self._columns.of([row_number()]))
+            values = [*values, (column_for(first), first)]
+            order = (SortKey(values[-1][0]),)
+        groups = nodes.Aggregate(self._columns.node, list(dict.fromkeys([*keys, layout.partition])), values)
+        return nodes.Compute(groups, [], chosen_partitions.within(layout, order))
+
     def frame(self) -> Frame:
         if any(isinstance(expr, E.AggregateCall) and expr.distinct for expr in self._aggregates):
             functions = [(column, _with_widest_sum(expr)) for expr, column in self._aggregates.items()]
@@ -182,6 +196,8 @@ class Groups:
         keys, node = list(dict.fromkeys([*self._keys, *self._extra_keys])), self._columns.node
         if node.is_streaming:
             return Frame(self._streaming(keys, values), [], [self._input])
+        if keys and chosen_partitions.hold_whole_groups(node, keys):
+            return Frame(self._within_partitions(keys, values), [], [self._input])
         if keys and not self._resolver.session.is_small(node):  # Spark's order would cost each row's position.
             ordered = nodes.Compute(nodes.Aggregate(node, keys, values), [], Layout(ascending_by(keys)))
             return Frame(ordered, [], [self._input])

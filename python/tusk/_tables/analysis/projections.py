@@ -8,6 +8,7 @@ from typing import NamedTuple
 from pyspark.sql import types as T
 
 from tusk._client.errors import analysis_error
+from tusk._tables.analysis import chosen_partitions
 from tusk._tables.analysis.columns import HASHED, Columns, columns_of, row_number
 from tusk._tables.analysis.frames import Field, Frame
 from tusk._tables.analysis.groups import Groups, has_aggregate, partition_of
@@ -124,7 +125,7 @@ def sort(resolver: Resolver, frame: Frame, keys: Sequence[SortKey], whole: bool 
             "DATATYPE_MISMATCH.INVALID_ORDERING_TYPE", f'"{bad[0].label}" is a map, and maps have no order.'
         )
     order = tuple(key._replace(expr=column) for key, column in zip(keys, columns.of([key.expr for key in keys])))
-    if whole:
+    if whole and not chosen_partitions.is_single(before):
         return with_layout(frame, columns.node, Layout((*order, *before.order), len(order)))
     first = () if before.partition is None else (SortKey(before.partition),)
     layout = before._replace(
@@ -151,6 +152,10 @@ def repartition(
         columns_of(resolver, frame),
         count or int(resolver.session.settings["spark.sql.shuffle.partitions"]),
     )
+    is_merged = count is None and resolver.session.is_small(frame.node) and not frame.node.is_streaming
+    if is_merged and chosen_partitions.may_be_large(frame.node):
+        wanted = resolver.session.default_parallelism()
+        is_merged = False
     partition: Expr
     if not keys and wanted == 1:  # Numbering the rows would sort them.
         partition = literal(0)
@@ -165,7 +170,7 @@ def repartition(
         partition = partition_of(resolver, keys, wanted)  # type: ignore[arg-type]
     (column,) = columns.of([partition], [True])
     layout = Layout((SortKey(column), *frame.node.layout.order), partition=column, partitions=wanted, chosen=True)
-    if count is None and resolver.session.is_small(frame.node) and not frame.node.is_streaming:
+    if is_merged:
         layout = Layout(layout.order)
     if frame.node.layout.sorted_by and (keys or wanted == 1):
         layout = layout._replace(sorted_by=1 + frame.node.layout.sorted_by)
@@ -178,7 +183,7 @@ def coalesce(resolver: Resolver, frame: Frame, count: int) -> Frame:
         template = f"((($0 + 1L) * least({count}, $1) - 1) div $1)::int"
         (column,) = columns.of([resolver.sql(template, layout.partition, PartitionCount())])
         return with_layout(frame, columns.node, layout._replace(partition=column, partitions=count, chosen=True))
-    if layout.partition is None and count > 1 or count >= layout.partitions > 1:
+    if layout.partition is None and count > 1 or count >= layout.partitions and count > 1:
         if resolver.session.is_small(frame.node) or layout.partition:
             return frame
         if not layout.sorted_by:

@@ -150,7 +150,7 @@ class QueryPlanner:
         most_rows = int(settings["spark.sql.cteRecursionRowLimit"])
         steps = [self._stored(self._named(self._body(body.left), table.columns))]
         rows = 0
-        while count := row_count(self._resolver, steps[-1]):
+        while count := row_count(self._resolver, steps[-1].always_parsed()):
             rows += count
             if rows >= rows_needed:
                 break

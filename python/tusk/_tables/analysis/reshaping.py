@@ -20,6 +20,7 @@ from tusk._tables.plan import data_types as D
 from tusk._tables.plan import expressions as E
 from tusk._tables.plan import nodes
 from tusk._tables.plan.expressions import AggregateCall, Expr, SortKey, case, joined, literal, struct_of, test
+from tusk._tables.plan.parsed_columns import always_parsing
 from tusk._tables.plan.stream_nodes import marked_unsupported
 from tusk._tables.python_functions import arrow_function, calls_users_function, row_by_row
 from tusk._tables.value_text import summary_rows, text_of
@@ -120,6 +121,8 @@ def sample(resolver: Resolver, frame: Frame, low: float, high: float, seed: int,
     draw = within.sql(f"rand({seed}L)")
     if sorts and (resolver.session.is_small(frame.node) or _sorts_as_in_spark(frame.node)):
         frame = P.sort(resolver, frame, [*map(SortKey, sortable)], whole=False)
+    elif sorts:
+        frame = frame.always_parsed()
     if not replaces:
         if not 0 <= low <= high <= 1 + 1e-6:
             raise error(
@@ -228,6 +231,7 @@ def summary(resolver: Resolver, frame: Frame, fields: Sequence[Field], statistic
 
 def frequent_items(resolver: Resolver, frame: Frame, fields: Sequence[Field], support: float) -> Frame:
     """They are exact, where Spark's may hold values that are rarer."""
+    frame = frame.over(always_parsing(frame.node, E.numbers(field.column for field in fields)))
     lists = []
     for field in fields:
         counts = P.grouped(

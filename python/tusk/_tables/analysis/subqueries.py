@@ -23,8 +23,10 @@ from tusk._tables.plan.expressions import (
     joined,
     literal,
     new_column,
+    numbers,
     test,
 )
+from tusk._tables.plan.parsed_columns import always_parsing
 
 
 class Subquery(Expr):
@@ -99,7 +101,7 @@ def scalar(frame: Frame, outer: OuterScope) -> Expr:
 def contains(resolver: Resolver, frame: Frame, outer: OuterScope, values: Sequence[Expr]) -> Expr:
     """Makes `values IN (frame)`."""
     _check_width(frame, len(values))
-    plan = frame.node
+    plan = always_parsing(frame.node, numbers(frame.columns))
     shown = values[0] if len(values) == 1 else resolver.call("struct-literal", *values)
     label = f"({shown.label} IN ({_label('listquery', outer)}))"
     pairs = [Call(resolver, Function("in"), pair).widened(pair) for pair in zip(values, frame.columns)]

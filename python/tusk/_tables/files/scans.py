@@ -137,9 +137,9 @@ class Files(Source):
         self.schema = D.stored(T.StructType([by_name[name] for name in order]), keep_udts=True)
         self.format.check_readable(self.data_schema)
         self.expansion = 1 if self.format.name in ("csv", "json", "text") else 4
-        # Which of a text's records are malformed, and so perhaps dropped, depends on the columns that are parsed.
         skips_files = self.format.ignores("Corrupt") or self.format.ignores("Missing")
         self.has_stable_rows = self.format.name in ("parquet", "orc") and not skips_files
+        self.depends_on_columns = self.format.depends_on_columns(self.data_schema)
 
     def identity(self) -> object:
         return self.uris, type(self.format), sorted(self._options.items()), self.schema

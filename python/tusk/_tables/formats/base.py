@@ -93,6 +93,10 @@ class Format:
     def check_readable(self, schema: StructType) -> None:
         """Raises what Spark raises for a program's schema that this format cannot hold."""
 
+    def depends_on_columns(self, schema: StructType) -> bool:
+        """Whether the rows that `read` gives, or their values, may change with the wanted columns."""
+        return self.ignores("Corrupt")
+
     def read(self, split: Split, schema: StructType, wanted: Sequence[int]) -> Iterator[pa.RecordBatch]:
         """Gives the columns with these positions in `schema`, in the file's order and in bounded memory.
 

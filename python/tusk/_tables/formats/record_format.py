@@ -32,6 +32,10 @@ class RecordFormat(Format):
         """Returns each row as it would be written, with its line's end."""
         raise NotImplementedError
 
+    def depends_on_columns(self, schema: StructType) -> bool:
+        """Only the wanted columns can make a record malformed."""
+        return self._malformed.drops or self._malformed.column in schema.names or super().depends_on_columns(schema)
+
     def _gathered(self, splits: Sequence[Split], find: Finder) -> Iterator[tuple[pa.Array, str]]:
         """Joins the records of small files, since parsing has a cost for each array and column."""
         # FAILFAST must name the very file, and the first rows of a single file should come at once.

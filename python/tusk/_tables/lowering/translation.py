@@ -223,6 +223,8 @@ class Translation:
         write(0, len(node.children), out)
 
     def _python(self, node: nodes.Python, needed: Needed, out: Any, filters: Sequence[Expr]) -> None:
+        if isinstance(partition := node.layout.partition, Column):  # One call has all rows here.
+            out, _ = self.columns(needed, [(partition, literal(0))], out)
         out.to_df.column_names.extend(name_of(column.number) for column in node.outputs)
         out, first = out.to_df.input, node.sides[0]
         self._has_statistics = False

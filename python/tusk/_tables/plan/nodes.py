@@ -106,6 +106,7 @@ class Source:
     may_filter = False  # It has its own `filtered`.
     has_task_per_partition = True  # Each of its `tasks` reads one whole partition.
     has_stable_rows = False  # Reading any of its columns again is cheap, and gives the same rows in the same order.
+    depends_on_columns = False  # Its rows, or their values, may change with the columns that are read.
     expansion = 1  # About so many times its `size` do its rows take in memory.
 
     def describe(self) -> str:
@@ -221,7 +222,9 @@ class Limit(Node):
     def __init__(self, child: Node, count: int | None, skip: int = 0) -> None:
         self.count, self.skip = count, skip
         layout = child.layout
-        super().__init__([child], Layout(layout.order, layout.sorted_by, layout.of_input, natural=True), (), ())
+        if not (layout.chosen and layout.partitions == 1):
+            layout = Layout(layout.order, layout.sorted_by, layout.of_input)
+        super().__init__([child], layout._replace(natural=True), (), ())
 
 
 class Explode(Node):
@@ -277,9 +280,21 @@ class Python(Node):
     # Each partition then gets a call of its own, and groups come in the order of their keys, not of their first rows.
     has_large_input = False
 
-    def __init__(self, over: str, function: PythonFunction, sides: Sequence[PythonInput], outputs: Sequence[Column]):
+    def __init__(
+        self,
+        over: str,
+        function: PythonFunction,
+        sides: Sequence[PythonInput],
+        outputs: Sequence[Column],
+        partition: Column | None = None,
+    ) -> None:
+        """With a column for the `partition`, the results stay in the input's chosen partitions."""
         self.over, self.function, self.sides, self.outputs = over, function, sides, outputs
-        super().__init__([side.node for side in sides], Layout(natural=True), outputs, (), keeps=False)
+        layout = Layout(natural=True)
+        if partition is not None:
+            layout = layout._replace(partition=partition, partitions=sides[0].node.layout.partitions, chosen=True)
+        made = outputs if partition is None else [*outputs, partition]
+        super().__init__([side.node for side in sides], layout, made, (), keeps=False)
 
     def with_children(self, *children: Node) -> Node:
         changed: Any = super().with_children(*children)

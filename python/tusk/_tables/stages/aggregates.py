@@ -25,6 +25,7 @@ from tusk._tables.plan.expressions import (
     test,
 )
 from tusk._tables.plan.nodes import Node
+from tusk._tables.plan.parsed_columns import always_parsing
 from tusk._tables.plan.percentiles import Percentile
 from tusk._tables.python_functions import calls_users_function
 from tusk._tables.stages import duplicates, exchanges, percentiles, pieces
@@ -218,7 +219,8 @@ def _in_order(planner: Planner, node: nodes.Aggregate, values: Values, filters: 
 
 def _in_less_memory(planner: Planner, node: nodes.Aggregate, values: Values, filters: tuple[Expr, ...]) -> Relation:
     request = Request(numbers([*node.keys, *(column for column, _ in values)]), filters)
-    return planner.plan(percentiles.in_less_memory(node.child, node.keys, values), request)
+    rows = always_parsing(node.child, numbers([*node.keys, *(expr for _, expr in values)]))
+    return planner.plan(percentiles.in_less_memory(rows, node.keys, values), request)
 
 
 def _with_percentiles(planner: Planner, node: nodes.Aggregate, values: Values, filters: tuple[Expr, ...]) -> Relation:

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import itertools
+from functools import partial
+
+from tusk._tables.lowering.messages import name_of
 from tusk._tables.plan import expressions as E
 from tusk._tables.plan import nodes
 from tusk._tables.plan.expressions import Column, numbers
 from tusk._tables.plan.ordering import ascending_by
-from tusk._tables.stages import exchanges
-from tusk._tables.stages.fragments import Relation
+from tusk._tables.stages import exchanges, tasks
+from tusk._tables.stages.fragments import AS_GIVEN, Fragment, Narrow, Read, Relation
 from tusk._tables.stages.requests import Planner, Request, with_order
 
 _LEAST_ROWS_PER_CALL = 10_000
@@ -52,17 +56,39 @@ def _partitions(planner: Planner, node: nodes.Python) -> Relation:
 
 def _groups(planner: Planner, node: nodes.Python, in_order: bool) -> Relation:
     (side,) = node.sides
-    order = side.node.layout.order
+    layout = side.node.layout
+    order = layout.order
     exprs = [planner.bound(key) for key in side.keys]
     keys = [expr if isinstance(expr, Column) else E.column_for(expr) for expr in exprs]
     needed = numbers([*side.columns, *exprs, *keys, *(key.expr for key in order)])
+    if node.layout.chosen:
+        needed |= numbers(layout.columns())
     relation = planner.plan(side.node, Request(needed, in_order=True))
     relation = relation.computing([(key, expr) for key, expr in zip(keys, exprs) if key is not expr])
-    if in_order and relation.tasks > 1 and ascending_by(keys):
+    if node.layout.chosen:
+        assert layout.partition is not None
+        relation = exchanges.by_partition(
+            planner.runner, relation, layout.partition, layout.partitions, needed, side.node.site or node.site
+        )
+    elif in_order and relation.tasks > 1 and ascending_by(keys):
         relation = exchanges.by_ranges(planner.runner, relation, ascending_by(keys), needed, node.site)
     else:
         relation = exchanges.clustered(planner.runner, relation, keys, needed, node.site)
     return exchanges.sorted_groups(relation, keys, order)
+
+
+def _with_task_numbers(relation: Relation, partition: Column) -> Relation:
+    """A function passes none of its input's columns on. But each of its tasks has been one partition."""
+    task_numbers = itertools.count()
+    fragments = []
+    for node, count in relation.fragments:
+        name = name_of(partition.number)
+        reads = [Read(partial(tasks.open_number, name, next(task_numbers))) for _ in range(count)]
+        number = Relation.of([partition], reads, 0).fragments[0].node
+        # A cross join keeps the order of its right side, if the left one is a single row.
+        joined = Narrow(nodes.Join(number, node, "inner", None, AS_GIVEN), number.columns | node.columns)
+        fragments.append(Fragment(joined, count))
+    return relation.but(fragments=fragments, partition=partition)
 
 
 def plan_function(planner: Planner, node: nodes.Python, request: Request) -> Relation:
@@ -74,4 +100,7 @@ def plan_function(planner: Planner, node: nodes.Python, request: Request) -> Rel
         return nodes.Python(node.over, node.function, [side._replace(node=child, keys=keys)], node.outputs)
 
     relation = relation.then(function, order=(), partition=None, clustered=(), is_costly=True, is_hinted=False)
+    partition = node.layout.partition
+    if isinstance(partition, Column) and partition.number in request.with_filter_columns():
+        relation = _with_task_numbers(relation, partition)
     return relation.filtered(request.filters)

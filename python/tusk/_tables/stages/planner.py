@@ -179,6 +179,7 @@ class StagePlanner:
             return source.relation.but(size=int(source.size() * share)).filtered(request.filters)
         plain = [part for part in request.filters if part.has_only(Column, E.Literal, E.SailCall, E.Cast)]
         hidden = needed - numbers(node.outputs)
+        always_read = needed if source.depends_on_columns else hidden  # Several stages may each read some columns.
 
         @functools.cache
         def reads(columns: Needed) -> list[Read]:
@@ -189,7 +190,7 @@ class StagePlanner:
         first = reads(needed)
         # Columns differ in width, and a narrow table is often the better compressed one.
         size = int(sum(read.size for read in first) * source.expansion * max(share, len(hidden) / 8))
-        rows = TaskInput(node.all_columns(), lambda columns: reads(columns | hidden), node.site, source.has_stable_rows)
+        rows = TaskInput(node.all_columns(), lambda used: reads(used | always_read), node.site, source.has_stable_rows)
         fragment = Fragment(rows, len(first))
         partition = node.partition if source.has_task_per_partition else None
         return Relation([fragment], size, node.layout.order, partition).filtered(request.filters)

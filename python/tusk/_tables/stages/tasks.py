@@ -163,6 +163,10 @@ def open_with_constant(open_input: Opener, name: str, value: int, task: Task) ->
     return (batch.append_column(name, pa.repeat(constant, len(batch))) for batch in open_input(task))
 
 
+def open_number(name: str, number: int, task: Task) -> Batches:
+    yield pa.record_batch([pa.array([number], pa.int32())], [name])
+
+
 def read_shuffle(part: Part) -> Iterator[bytes]:
     """Is the function of a shuffle's lineage node. The pieces come in the order of the map tasks."""
     (stream,) = part.task.ask("shuffle", part.node, part.number, 0)
