@@ -235,8 +235,8 @@ expect_contains "$failure" "problem: the name node3 leads only to 127.0.1.1"
 quietly typed node2 'apt-get remove -y tusk'
 at node2 'test ! -e /usr/lib/tusk; test ! -e /run/tusk-datanode.pid; test -s /etc/tusk/cluster.secret
   test -n "$(find /var/lib/tusk/data -name "blk_*")"'
-quietly says node2 'apt-get purge -y tusk' 'deleting /var/lib/tusk '
-at node2 'test ! -e /var/lib/tusk; test ! -e /etc/tusk; test ! -e /var/log/tusk; test -d /mnt/data'
+quietly says node2 'apt-get purge -y tusk' '/var/lib/tusk is kept'
+at node2 'test -n "$(find /var/lib/tusk/data -name "blk_*")"; test ! -e /etc/tusk; test ! -e /var/log/tusk; test -d /mnt/data'
 expect_all_typed
 unset 'at_finish[0]'
 step "done"
