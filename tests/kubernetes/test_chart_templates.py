@@ -1,6 +1,7 @@
 """Helm lints and renders the chart. Nothing here talks to a cluster."""
 
 import os
+import ipaddress
 import re
 import subprocess
 from pathlib import Path
@@ -38,6 +39,15 @@ def test_the_chart_passes_the_linter_and_sets_only_keys_that_tusk_knows(value):
     reference = (CHART.parents[2] / "docs/reference/keys.md").read_text()
     own_keys = [key for key in site_keys(rendered("--set", value)) if key.startswith("tusk.")]
     assert own_keys and [key for key in own_keys if f"`{key}`" not in reference] == []
+
+
+def test_the_authority_vouches_only_for_the_namespace_private_addresses_and_the_allowed_hosts():
+    hosts = r"config.tusk\.http\.allowed-hosts=pages.example.org\, *"
+    keys = site_keys(rendered("--namespace=team", "--set", "security=encrypted", "--set", hosts))
+    entries = keys["tusk.tls.authority.names"].split(",")
+    names = [entry for entry in entries if "/" not in entry]
+    assert names == ["team.svc", "team.svc.cluster.local", "pages.example.org"]
+    assert not any(ipaddress.ip_network(entry).is_global for entry in entries if "/" in entry)
 
 
 def test_each_container_is_restricted_and_has_limits():

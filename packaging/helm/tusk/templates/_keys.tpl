@@ -55,9 +55,22 @@ hadoop.security.authentication: SIMPLE
 {{- if eq .Values.security "encrypted" }}
 tusk.security.encryption: true
 tusk.tls.authority.file: /run/tusk/ca.pem
+tusk.tls.authority.names: {{ include "tusk.authorityNames" . | quote }}
 hadoop.rpc.protection: privacy
 dfs.encrypt.data.transfer.cipher.suites: AES/CTR/NoPadding
 {{- end }}
+{{- end }}
+
+{{/* For what the authority can vouch: the namespace's Services and pods, the ranges from which pods get addresses and
+     no site of the internet does, and the hosts under which the pages are served. */}}
+{{- define "tusk.authorityNames" -}}
+{{- $services := printf "%s.svc" .Release.Namespace }}
+{{- $names := list $services (printf "%s.%s" $services .Values.clusterDomain) }}
+{{- $names = concat $names (list "10.0.0.0/8" "172.16.0.0/12" "192.168.0.0/16" "100.64.0.0/10" "198.18.0.0/15" "240.0.0.0/4") }}
+{{- range get .Values.config "tusk.http.allowed-hosts" | toString | nospace | splitList "," }}
+{{- if regexMatch "^[A-Za-z0-9_-]+([.][A-Za-z0-9_-]+)*$" . }}{{ $names = append $names . }}{{ end }}
+{{- end }}
+{{- join "," $names }}
 {{- end }}
 
 {{- define "tusk.keys" -}}
