@@ -5,6 +5,7 @@ from unittest import mock
 from file_stream_case import fs, names, numbers, put, spark
 
 from tusk._streams.checkpoint import Checkpoint
+from tusk._streams.files import claims
 from tusk._streams.files.attempts import Attempt
 from tusk._streams.files.sink_log import SinkLog
 
@@ -28,6 +29,21 @@ class OnAnyFileSystem:
             self.assertEqual(self.batches(self.stream(cleanSource="archive", sourceArchiveDir=archive)), [[n]])
         self.assertEqual(names(self.input), ["b"])
         self.assertEqual(numbers(spark.read.json(archive + fs.split_uri(self.input)[1])), [0, 1, 2])
+
+    def test_a_query_on_another_machine_sees_that_a_folder_is_cleaned(self):
+        if self.input.startswith("file:"):
+            self.skipTest("other machines do not share a local folder")
+        self.put("a", 1)
+        with mock.patch.object(claims, "_local_claims", list):
+            earlier = self.stream().writeStream.format("noop").start()
+            cleaning = self.stream(cleanSource="delete").writeStream.format("noop").start()
+            self.put("b", 2)
+            with self.fails("cleanSource would remove"):
+                earlier.awaitTermination()
+            with self.fails("cleanSource would remove.*delete .*tusk-clean-source"):
+                self.batches(self.stream())
+            cleaning.stop()
+            self.assertEqual([entry.name for entry in fs.children(self.input) if entry.is_folder], [])
 
     def test_no_other_writer_adds_to_a_streams_partitions_or_deletes_them(self):
         self.put("a", 1)
@@ -70,12 +86,15 @@ class OnAnyFileSystem:
         self.assertEqual(self.written(), [1, 2])
         self.assertEqual(len([name for name in names(self.output) if "_spark_metadata" not in name]), 2)
 
-    def test_files_of_a_batch_job_stay_visible(self):
+    def test_files_of_a_batch_job_stay_visible_on_request(self):
         spark.sql("SELECT 7 n, 'a b%' k").write.partitionBy("k").json(self.output)
         self.put("a", 1)
         with self.fails("partitioned by"):
             self.write()
-        self.write(self.stream().selectExpr("n", "'c/d' k"), partitionBy="k")
+        frame = self.stream().selectExpr("n", "'c/d' k")
+        with self.fails("keepHistory"):
+            self.write(frame, partitionBy="k")
+        self.write(frame, partitionBy="k", keepHistory=True)
         self.assertEqual(sorted(spark.read.json(self.output).collect()), [(1, "c/d"), (7, "a b%")])
 
     def test_another_checkpoint_reads_an_output_by_its_log_and_cannot_write_to_it(self):

@@ -63,6 +63,17 @@ class SourceTest(FileStreamCase):
         self.assertEqual(self.batches(self.stream(maxFileAge="2d")), [[9]])
         self.assertEqual(self.batches(self.stream(maxFileAge="99d")), [[8]])
 
+    def test_without_max_file_age_an_old_file_is_read_and_only_deleted_ones_are_forgotten(self):
+        for day in range(10, 30, 2):
+            self.put_on_day(f"day{day}", day)
+            if day == 26:
+                self.batches(self.stream(maxFilesPerTrigger=1), lambda _: None)
+                fs.delete(f"{self.input}/day10")
+        self.assertEqual(self.batches(self.stream()), [[28]])
+        self.assertNotIn(b"day10", fs.read_bytes(f"{self.checkpoint}/sources/0/seen/9"))
+        self.put_on_day("moved-in", 1)
+        self.assertEqual(self.batches(self.stream()), [[1]])
+
     def test_patterns_and_filters_choose_files(self):
         early = self.stream(f"{self.input}/*/*.json")
         for n, name in enumerate(["a.json", "b.txt", "x/c[1].json", "x/y/d.json"]):
@@ -255,7 +266,9 @@ class TableTest(FileStreamCase):
             self.to_table(self.stream(), format="json")
         with self.fails("has the columns"):
             self.to_table(self.stream().toDF("other"))
-        self.to_table(self.stream())
+        with self.fails("keepHistory"):
+            self.to_table(self.stream())
+        self.to_table(self.stream(), keepHistory=True)
         self.assertEqual(numbers(spark.table(self.name)), [1, 7])
         with self.fails("output of a stream"):
             spark.sql(f"INSERT INTO {self.name} VALUES (3)")

@@ -3,10 +3,13 @@
 import contextlib
 import io
 import os
+import subprocess
+import sys
+import tempfile
 import tracemalloc
 
 import pytest
-from file_stream_case import SPARK_CONF, FileStreamCase, fs, names, put, spark  # noqa: F401
+from file_stream_case import SPARK_CONF, FileStreamCase, fs, names, numbers, put, spark  # noqa: F401
 from pyspark.sql import functions as F
 
 from tusk._fs import stream_logs
@@ -27,13 +30,41 @@ class RestartCase(FileStreamCase):
 
 
 class CleanSourceTest(RestartCase):
-    def test_a_query_that_keeps_up_gets_all_files_and_the_user_is_told(self):
-        events = self.stream(cleanSource="delete")
-        with self.warns("cleanSource"):
-            quick = events.writeStream.format("noop").start()
-            self.put("a", 1)
-            quick.processAllAvailable()
-            self.assertEqual(self.batches(events), [[1]])
+    def start(self, path="", **options):
+        return self.stream(self.input + path, **options).writeStream.format("noop").start()
+
+    def test_a_second_query_on_the_same_files_is_refused_while_the_first_runs(self):
+        self.put("k=1/a.json", 1)
+        cleaning = dict(cleanSource="delete")
+        for first, second in (cleaning, cleaning), (cleaning, {}), ({}, cleaning):
+            running = self.start(**first)
+            for path in "", "/", "/k=1", "/*/*.json":
+                with self.subTest(path), self.fails("cleanSource would remove"):
+                    self.start(path, **second)
+            running.stop()
+
+    def test_queries_on_other_files_of_the_folder_may_clean(self):
+        self.put("inner/a", 1)
+        for paths in ("/a*", "/b*"), ("/*.json", "/*.txt"), ("", "/inner"):
+            for query in [self.start(path, cleanSource="delete") for path in paths]:
+                query.stop()
+        for names_of_files in "*.json", "*.txt":
+            self.start(cleanSource="delete", pathGlobFilter=names_of_files)
+
+    def test_a_query_of_another_program_counts_until_that_is_killed(self):
+        program = (
+            "import sys; from pyspark.sql import SparkSession;"
+            "from tusk._streams.files.claims import Claim, held;"
+            "claim = held(Claim('other', sys.argv[1], '*', False, False)); claim.__enter__(); print(flush=True); input()"
+        )
+        environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path), "TMPDIR": tempfile.gettempdir()}
+        command = [sys.executable, "-c", program, self.input]
+        with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment) as other:
+            other.stdout.readline()
+            with self.fails("The query other reads"):
+                self.start(cleanSource="delete")
+            other.kill()
+        self.start(cleanSource="delete")
 
     def test_a_file_that_replaces_one_of_the_last_batch_is_read(self):
         for size in (1, 2):
@@ -61,18 +92,40 @@ class HistoryTest(RestartCase):
         fs.delete(self.checkpoint)
         self.log = f"{self.output}/_spark_metadata"
 
-    def test_without_checkpoint_and_log_a_rerun_shows_each_row_once(self):
+    def test_rows_without_a_log_are_neither_hidden_nor_doubled_without_consent(self):
         fs.delete(self.log)
-        with self.warns("keepHistory"):
-            self.write()
-        self.assertEqual(self.written(), [1])
-
-    def test_files_of_unknown_origin_stay_with_a_warning(self):
-        fs.delete(self.output)
-        put(f"{self.output}/part-00000-c000.json", 1)
-        with self.warns("twice"):
-            self.write()
+        for name in None, "part-00000-c000.json", "000000_0", "x[1].json":
+            if name:
+                fs.delete(self.output)
+                put(f"{self.output}/{name}", 1)
+            with self.subTest(name), self.fails("keepHistory"):
+                self.writer(self.stream()).start(self.output, "json")
+            self.assertEqual(self.written(), [1])
+        with self.warns():
+            self.write(keepHistory=True)
         self.assertEqual(self.written(), [1, 1])
+
+    def test_rows_that_arrive_before_the_first_batch_need_consent_too(self):
+        fs.delete(self.output)
+        fs.delete(f"{self.input}/a")
+        query = self.stream().writeStream.start(self.output, "json", checkpointLocation=self.checkpoint)
+        put(f"{self.output}/part-0.json", 1)
+        self.put("a", 1)
+        with self.fails("keepHistory"):
+            query.processAllAvailable()
+
+    def test_rows_of_another_format_are_never_hidden(self):
+        fs.delete(self.log)
+        with self.fails("another format would hide"):
+            self.write(format="parquet", keepHistory=True)
+
+    def test_files_without_rows_need_no_consent(self):
+        for format in "parquet", "csv":
+            self.checkpoint += "2"
+            spark.createDataFrame([], "n INT").write.save(self.output, format, "overwrite", header=True)
+            put(f"{self.output}/README.txt", 5)
+            self.write(format=format, header=True)
+            self.assertEqual(numbers(spark.read.load(self.output, format, "n INT", header=True)), [1])
 
     def test_a_new_query_continues_a_log_like_sparks_on_request(self):
         fs.delete(f"{self.log}/tusk-writer")
@@ -139,19 +192,24 @@ class ChangedQueryTest(RestartCase):
         with self.warns():
             self.assertEqual(self.run_batch(self.events.agg(F.sum("a"))), [(2,)])
 
-    def test_sources_must_keep_their_order_and_another_policy_warns(self):
+    def test_sources_must_keep_their_order_and_the_policy_stays(self):
         first, second = (
             self.stream(f"{self.input}/{name}*")
             .select(F.timestamp_seconds("n").alias("t"))
             .withWatermark("t", "1 second")
             for name in "ab"
         )
-        self.batches(first.union(second))
+        self.put("a", 10)
+        self.put("b", 20)
+        self.batches(first.union(second), lambda rows: rows.count())
         with self.fails("order of the sources"):
             self.batches(second.union(first))
         self.configure("multipleWatermarkPolicy", "max")
-        with self.warns("multipleWatermarkPolicy was min"):
-            self.batches(first.union(second))
+        with self.warns(*["multipleWatermarkPolicy stays min"] * 2):
+            for name in "b2", "b3":
+                self.put(name, 30)
+                self.batches(first.union(second), lambda rows: rows.count())
+        self.assertEqual(self.query.lastProgress.eventTime["watermark"], "1970-01-01T00:00:09.000Z")
 
 
 def test_large_records_are_read_and_damaged_ones_take_little_memory(tmp_path):

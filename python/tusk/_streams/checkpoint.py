@@ -31,12 +31,13 @@ class Checkpoint:
     """Opening it takes it over: a driver that still runs on it fails at its next step."""
 
     def __init__(self, uri: str, streams: Sequence[Stream], settings: Mapping[str, str], batches_kept: int) -> None:
-        """A change of the `settings` since the last run gets a warning."""
+        """As in Spark, the `settings` keep the values that they had when the checkpoint first stored them."""
         self.uri = uri
         self.run_id = str(uuid.uuid4())
         metadata = self._identify([stream.kind for stream in streams])
         self.query_id: str = metadata["id"]
-        self._note_changes(metadata, [stream.describe() for stream in streams], dict(settings))
+        self.settings = self._kept_settings(metadata.get("settings", {}), settings)
+        self._note_changes(metadata, [stream.describe() for stream in streams])
         metadata_log.write_record(f"{uri}/owner", self.run_id, replace=True)
         self._batches_kept = max(batches_kept, 2)
         # In this order, a driver that still runs cannot make a commit appear without its offsets.
@@ -60,7 +61,14 @@ class Checkpoint:
             )
         return metadata
 
-    def _note_changes(self, metadata: dict[str, Any], names: list[str], settings: dict[str, str]) -> None:
+    def _kept_settings(self, stored: Mapping[str, str], given: Mapping[str, str]) -> dict[str, str]:
+        for key, value in given.items():
+            if stored.get(key, value) != value:
+                text = f"{key} stays {stored[key]} for the checkpoint {file_systems.shown(self.uri)}"
+                print(f"warning: {text}. Only a new checkpoint takes {value}.", file=sys.stderr)
+        return {**given, **stored}
+
+    def _note_changes(self, metadata: dict[str, Any], names: list[str]) -> None:
         """A source may get another path or topic. But with the offsets of another, it would repeat or skip rows."""
         shown = file_systems.shown(self.uri)
         old_names = metadata.get("names", [])
@@ -70,13 +78,7 @@ class Checkpoint:
                 raise analysis_error(
                     "", f"{text} Keep the order of the sources, or give it another checkpointLocation."
                 )
-        for key, old in metadata.get("settings", {}).items():
-            if settings.get(key, old) != old:
-                text = (
-                    f"{key} was {old} for the checkpoint {shown}. Unlike in Spark, {settings[key]} applies from now on"
-                )
-                print(f"warning: {text}", file=sys.stderr)
-        current = {**metadata, "names": names if len(names) > 1 else [], "settings": settings}
+        current = {**metadata, "names": names if len(names) > 1 else [], "settings": self.settings}
         if current != {"names": [], "settings": {}, **metadata}:
             metadata_log.write_record(f"{self.uri}/metadata", current, replace=True)
 

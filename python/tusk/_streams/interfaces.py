@@ -11,6 +11,7 @@ A batch takes these steps, all on the query's own thread. One that has offsets a
 
 from __future__ import annotations
 
+import contextlib
 import threading
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
@@ -90,6 +91,10 @@ class Stream(Source):
 
     is_streaming = True
     kind = "files"  # The checkpoint records it, since the offsets of one kind mean nothing to another.
+
+    def claim(self, query: QueryContext) -> contextlib.AbstractContextManager[None]:
+        """Is entered within start(), and left when the query ends. It fails if the query would harm another one."""
+        return contextlib.nullcontext()
 
     def open(self, query: QueryContext, folder: str) -> StreamReader:
         """`folder` is the reader's own, below the checkpoint. It may not exist yet."""

@@ -137,6 +137,7 @@ class StreamingQueryManager(streaming.StreamingQueryManager):
     def _prepare(self, request: QueryRequest, plan: IncrementalPlan, uri: str) -> StreamExecution:
         batches_kept = int(self._session.settings["spark.sql.streaming.minBatchesToRetain"])
         checkpoint = Checkpoint(uri, plan.streams, plan.fixed_settings, batches_kept)
+        plan.fixed_settings = checkpoint.settings
         query = QueryContext(
             spark=self._spark,
             session=self._session,
@@ -150,7 +151,7 @@ class StreamingQueryManager(streaming.StreamingQueryManager):
             repeats_batch=checkpoint.pending is not None,
             stopping=threading.Event(),
         )
-        batches = MicroBatches(query, plan, checkpoint, request.make_sink(query))
+        batches = MicroBatches(query, plan, checkpoint, request.make_sink)
         return StreamExecution(query, batches, request.trigger, self._listeners)
 
     def _note_end(self, query: StreamingQuery) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import threading
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 
 from tusk._streams.checkpoint import Checkpoint, Commit
 from tusk._streams.incremental.plan import IncrementalPlan
@@ -17,11 +17,21 @@ from tusk.util import local_properties
 
 
 class MicroBatches:
-    def __init__(self, query: QueryContext, plan: IncrementalPlan, checkpoint: Checkpoint, sink: Sink) -> None:
+    def __init__(
+        self,
+        query: QueryContext,
+        plan: IncrementalPlan,
+        checkpoint: Checkpoint,
+        make_sink: Callable[[QueryContext], Sink],
+    ) -> None:
         self._query = query
         self._plan = plan
         self._checkpoint = checkpoint
-        self._sink = sink
+        with contextlib.ExitStack() as claims:
+            for stream in plan.streams:
+                claims.enter_context(stream.claim(query))
+            self._sink = make_sink(query)
+            self._claims = claims.pop_all()
         self._readers: list[StreamReader] = []
         self._runs_empty_batches = query.session.settings.is_on("streaming.noDataMicroBatches.enabled")
         # Any thread may set it. The batch is then not committed, even if a user's function hides the failure.
@@ -35,7 +45,7 @@ class MicroBatches:
     @contextlib.contextmanager
     def opened(self, fixes_end: bool) -> Iterator[None]:
         folder = self._checkpoint.uri
-        with contextlib.ExitStack() as closing:
+        with self._claims, contextlib.ExitStack() as closing:
             closing.enter_context(self._query.session.settings.using(self._query.settings))
             closing.callback(self._sink.close)
             closing.callback(self._plan.close)

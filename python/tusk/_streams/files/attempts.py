@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import re
 from collections.abc import Sequence
 
 from tusk._fs import file_systems as fs
@@ -14,11 +13,6 @@ from tusk._streams.files.moves import move
 from tusk._streams.metadata_log import sync_folder
 
 ATTEMPTS = ".tusk-stream"
-
-
-def is_named_by_stream(name: str) -> bool:
-    """Our other writers put a dash before the c."""
-    return bool(re.match(r"part-\d+-[0-9a-f-]{36}\.c\d{3}", name))
 
 
 class Attempt:

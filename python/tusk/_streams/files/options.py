@@ -42,7 +42,8 @@ class SourceOptions:
         self.max_cached_files = max(int(options.number("maxCachedFiles", _CACHED_FILES)), 0)
         self.latest_first = options.flag("latestFirst")
         self.file_name_only = options.flag("fileNameOnly")
-        self.max_age_ms = duration_ms("maxFileAge", options.text("maxFileAge", "7d"))
+        max_age = options.get("maxFileAge")
+        self.max_age_ms = math.inf if max_age is None else duration_ms("maxFileAge", max_age)
         if self.latest_first and min(self.max_files, self.max_bytes) < math.inf:
             self.max_age_ms = math.inf  # The first batch would make the waiting files too old.
         self.clean_source = options.text("cleanSource", "off").lower()

@@ -3,27 +3,24 @@
 from __future__ import annotations
 
 import contextlib
-import sys
 import uuid
 from collections.abc import Iterator
 
 from tusk._client.errors import analysis_error, error
-from tusk._fs import commits, ephemeral, partition_names, s3_access, stream_logs
+from tusk._fs import commits, ephemeral, s3_access, stream_logs
 from tusk._fs import file_systems as fs
-from tusk._fs.pending_commits import SUCCESS
+from tusk._fs.globs import GLOB
 from tusk._fs.staging import below, delete_trash
-from tusk._streams.files import attempts, target_table
+from tusk._streams.files import attempts, earlier_files, target_table
 from tusk._streams.files.attempts import Attempt
 from tusk._streams.files.options import required_path
 from tusk._streams.files.sink_log import SinkLog
 from tusk._streams.interfaces import Destination, QueryContext, Sink
 from tusk._tables.analysis.frames import Frame
+from tusk._tables.analysis.queries import limited, row_count
 from tusk._tables.catalog.store import Table
-from tusk._tables.files import listing
 from tusk._tables.files.writes import FileOutput
 from tusk._tables.files.writing import as_write_failure
-
-_EXTENSIONS = {"avro", "csv", "json", "libsvm", "orc", "parquet", "txt"}
 
 
 class FileSink(Sink):
@@ -34,7 +31,6 @@ class FileSink(Sink):
         self._options = destination.options
         self._partition_by = destination.partition_by
         self._table: Table | None = None
-        self._is_new_query = query.first_batch == 0
         no_rows = session.local_frame([], destination.schema)
         self._file_output(no_rows)  # What cannot be written must not leave a table behind.
         if query.output_mode != "append":
@@ -42,10 +38,10 @@ class FileSink(Sink):
             raise analysis_error("STREAMING_OUTPUT_MODE.UNSUPPORTED_DATASOURCE", text)
         if destination.table:
             self._uri = self._use_table(destination)
-            self._file_output(no_rows)
         else:
             self._uri = session.uri(required_path(destination.options))
             self._options = s3_access.take_options([self._uri], destination.options)
+        output = self._file_output(no_rows)
         ephemeral.check_lasts(self._uri)
         with as_write_failure(self._uri):
             stream_logs.check_none_above(self._uri)
@@ -53,6 +49,8 @@ class FileSink(Sink):
             commits.settle(self._uri)
             self._log = SinkLog(self._uri, query, destination.options, self._partition_by)
             attempts.abort_all(self._uri)
+            if not self._log.exists:
+                self._earlier_files(output)
 
     def _use_table(self, destination: Destination) -> str:
         """Returns its folder."""
@@ -102,63 +100,31 @@ class FileSink(Sink):
         names = output.stage(attempt.staging, self._uri)
         targets = attempt.targets(names, output.format.extension())
         if not self._log.exists:
-            self._log.create(f"{attempt.folder}/log", self._earlier_files(output.format.extension()))
+            self._log.create(f"{attempt.folder}/log", self._earlier_files(output))
         self._log.write_draft(attempt.draft, list(targets.values()))
         attempt.publish(targets)
         self._log.commit(attempt.draft)
 
-    def _earlier_files(self, extension: str) -> list[fs.Entry]:
-        """Returns the files that batch jobs have written here, which a log without them would hide."""
-        _, roots = listing.find_roots([self._uri], {listing.DECLARED_COLUMNS: ""}, must_exist=False)
-        files = [file for _, found in roots for file in found]
-        partitions = partition_names.folders_above(file.uri[len(self._uri) :].lstrip("/") for file in files)
-        stream_logs.check_none_below(self._uri, [name for name in partitions if "=" in name.partition("/")[0]])
-        # Spark's batch jobs name the files of partitions as streams do.
-        starts_over = self._is_new_query and not self._log.keeps_history and not fs.status(below(self._uri, SUCCESS))
-        kept, hidden, streamed = [], [], []
-        for file in files:
-            columns = [partition_names.split(name)[0] for name in file.uri[len(self._uri) :].split("/")[1:-1]]
-            if not all(columns) or file.uri in self._checkpoint_files:
-                continue  # It belongs to something else in this folder, such as the checkpoint.
-            if starts_over and attempts.is_named_by_stream(file.name):
-                streamed.append(file)
-            elif self._table or (file.name.startswith("part-") and _kinds(file.name) == _kinds(extension)):
-                self._check_partitioning(columns)
-                kept.append(file)
-            else:
-                hidden.append(file)
-        self._warn_of_earlier_files(kept, hidden, streamed)
-        return kept
-
-    def _warn_of_earlier_files(self, kept: list[fs.Entry], hidden: list[fs.Entry], streamed: list[fs.Entry]) -> None:
-        folder = fs.shown(self._uri)
-        if hidden:
-            _warn(f"{fs.shown(hidden[0].uri)} is in a stream's output, so reads of that folder skip it")
-        if streamed:
-            _warn(
-                f"reads of {folder} skip the files of an earlier stream. To have their rows too, stop this query, "
-                f"delete {stream_logs.LOG} there, and start it again with the option keepHistory."
+    def _earlier_files(self, output: FileOutput) -> list[fs.Entry]:
+        """Returns the files that the log must begin with. The stream may write their rows again, so it needs consent."""
+        extension = None if self._table else output.format.extension()
+        files = earlier_files.find(self._uri, extension, self._partition_by, self._checkpoint_files)
+        if not self._log.keeps_history and self._have_rows(files):
+            raise earlier_files.conflict(
+                self._uri,
+                "has rows already, which this query might write again. Empty it or choose another folder. To add to "
+                "these rows, set the option keepHistory.",
             )
-        if kept and not self._log.keeps_history:
-            _warn(
-                f"the files that were in {folder} stay visible, so rows that this query writes again appear twice. "
-                "Empty the folder first, or confirm this by the option keepHistory."
-            )
+        return files
 
-    def _check_partitioning(self, found: list[str]) -> None:
-        if [name.lower() for name in found] != [name.lower() for name in self._partition_by]:
-            text = f"{fs.shown(self._uri)} has files that are partitioned by ({', '.join(found)})."
-            raise analysis_error("CONFLICTING_PARTITION_COLUMN_NAMES", f"{text} Use these columns, or another folder.")
+    def _have_rows(self, files: list[fs.Entry]) -> bool:
+        """A job that writes an empty DataFrame still makes a file."""
+        uris = [GLOB.sub(r"\\\g<0>", file.uri) for file in files if file.size]
+        if not uris:
+            return False
+        rows = self._session.read(self._format, uris, self._options, None)
+        return row_count(self._session.resolver, limited(rows, 1)) > 0
 
     def close(self) -> None:
         with contextlib.suppress(OSError):
             fs.delete(below(self._uri, attempts.ATTEMPTS), recursive=False)
-
-
-def _warn(text: str) -> None:
-    print(f"warning: {text}", file=sys.stderr)
-
-
-def _kinds(name: str) -> set[str]:
-    """A codec's name may stand before or after the format's."""
-    return _EXTENSIONS.intersection(name.split("."))

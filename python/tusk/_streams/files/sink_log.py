@@ -9,11 +9,11 @@ import time
 from collections.abc import Mapping, Sequence
 from urllib.parse import quote
 
-from tusk._client.errors import error
 from tusk._fs import file_systems as fs
 from tusk._fs import stream_logs
 from tusk._fs.staging import below
 from tusk._properties import is_true
+from tusk._streams.files.earlier_files import conflict
 from tusk._streams.files.moves import move
 from tusk._streams.files.options import duration_ms, positive_integer
 from tusk._streams.interfaces import QueryContext
@@ -68,7 +68,7 @@ class SinkLog:
             self._take_over(batches)
 
     def _conflict(self, what: str) -> Exception:
-        return error("SparkException", "STREAMING_OUTPUT_CONFLICT", f"{fs.shown(self._output)} {what}")
+        return conflict(self._output, what)
 
     def _taken(self) -> Exception:
         return self._conflict(

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import collections
-import sys
-import threading
+import contextlib
 from collections.abc import Mapping, Sequence
 
 from pyspark.sql import types as T
@@ -12,7 +11,7 @@ from pyspark.sql import types as T
 from tusk._client.errors import analysis_error, error, quoted, refusal
 from tusk._fs import file_systems as fs
 from tusk._fs import stream_logs
-from tusk._streams.files import cleaner
+from tusk._streams.files import claims, cleaner
 from tusk._streams.files.batch_files import BatchFiles
 from tusk._streams.files.options import SourceOptions, required_path
 from tusk._streams.files.source_log import InputFile, SourceLog
@@ -26,9 +25,6 @@ from tusk._tables.formats.options import Options, bad_option
 from tusk._tables.formats.streams import unreadable
 from tusk._tables.plan.nodes import Source
 from tusk._tables.session import Session
-
-_open_readers: list[FileStreamReader] = []
-_opening = threading.Lock()
 
 
 class _FilesSoFar(Files):
@@ -57,6 +53,9 @@ class FileStream(Stream):
 
     def describe(self) -> str:
         return f"FileStreamSource[{fs.shown(self.uri)}]"
+
+    def claim(self, query: QueryContext) -> contextlib.AbstractContextManager[None]:
+        return claims.held(claims.Claim.of(query, self.uri, self.options))
 
     def open(self, query: QueryContext, folder: str) -> StreamReader:
         return FileStreamReader(self, query, folder)
@@ -88,7 +87,7 @@ class FileStreamReader(StreamReader):
     def __init__(self, stream: FileStream, query: QueryContext, folder: str) -> None:
         self._stream = stream
         self._session = query.session
-        self._query_id = query.id
+        self._claim = claims.Claim.of(query, stream.uri, stream.options)
         self._options = SourceOptions(stream.options)
         self._archive = self._options.archive and query.session.uri(self._options.archive)
         if self._archive:
@@ -102,20 +101,6 @@ class FileStreamReader(StreamReader):
         self._committed = -1
         self._has_fixed_end = False
         self._is_idle = False
-        with _opening:
-            self._warn_of_other_readers()
-            _open_readers.append(self)
-
-    def _warn_of_other_readers(self) -> None:
-        for other in _open_readers:
-            cleans = any(reader._options.clean_source != "off" for reader in (self, other))
-            if cleans and other._query_id != self._query_id and other._stream.uri == self._stream.uri:
-                text = (
-                    f"two queries read {fs.shown(self._stream.uri)}, and cleanSource may remove files that the slower "
-                    "one has not read. Remove that option, or write both outputs in one foreachBatch."
-                )
-                print(f"warning: {text}", file=sys.stderr)
-                return
 
     def _check_cleanable(self) -> None:
         if self._options.clean_source != "off" and stream_logs.has_log(self._stream.uri):
@@ -138,8 +123,10 @@ class FileStreamReader(StreamReader):
         return {"logOffset": number}
 
     def _list_new_files(self) -> None:
-        files = list(filter(self._log.is_new, self._watcher.list_files()))
+        files = self._log.new_among(self._watcher.list_files())
         self._check_cleanable()
+        if not self._claim.cleans:  # A query on another machine cannot see this one, and may have begun to clean.
+            claims.check_shared(self._claim)
         files.sort(key=lambda file: file.modified_ms, reverse=self._options.latest_first)
         self._waiting = collections.deque(files)
         self._unread_count = len(files)
@@ -217,13 +204,9 @@ class FileStreamReader(StreamReader):
         self._committed = number
 
     def _clean(self, number: int) -> None:
-        """As in Spark, it is a batch behind. That spares the files which another query has yet to read."""
+        """As in Spark, it is a batch behind."""
         files = self._log.files_to_clean(number)
         self._log.mark_cleaned(number, [file.uri for file in files if cleaner.clean(file, self._archive)])
-
-    def close(self) -> None:
-        with _opening:
-            _open_readers.remove(self)
 
     def lag(self) -> str:
         return "1 file" if self._unread_count == 1 else f"{self._unread_count} files"

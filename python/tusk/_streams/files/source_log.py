@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Sequence
 from typing import NamedTuple
 
@@ -11,6 +12,7 @@ from tusk._streams.metadata_log import MetadataLog, damaged, write_record
 
 _LEAST_RECORDS_PER_SNAPSHOT = 10
 _SNAPSHOT_FILES_PER_RECORD = 200  # Larger snapshots are rarer, so that their cost per batch is constant.
+_GONE_FILES_KEPT_MS = 7 * 86_400_000  # A file that has left the source is forgotten once it is this much older.
 
 
 class InputFile(NamedTuple):
@@ -35,6 +37,7 @@ class SourceLog:
         self._newest_ms = 0
         self._oldest_ms = 0
         self._to_clean: set[InputFile] = set()
+        self._listed: Sequence[InputFile] = ()
         self._restore()
 
     def _restore(self) -> None:
@@ -68,7 +71,12 @@ class SourceLog:
     def _is_expired(self, file: InputFile) -> bool:
         return file.modified_ms < max(self._oldest_ms, self._newest_ms - self._options.max_age_ms)
 
-    def is_new(self, file: InputFile) -> bool:
+    def new_among(self, listed: Sequence[InputFile]) -> list[InputFile]:
+        """Takes all files that the source has now."""
+        self._listed = listed
+        return list(filter(self._is_new, listed))
+
+    def _is_new(self, file: InputFile) -> bool:
         """A file is new again if it was seen before its first bytes, or has replaced one that waits for cleanSource."""
         seen = self._seen.get(self._key(file.uri))
         is_successor = seen != file and seen in self._to_clean and not self._options.file_name_only
@@ -118,6 +126,13 @@ class SourceLog:
             self._update(number, cleaned=cleaned)
             self._forget(cleaned)
 
+    def _forget_gone_files(self) -> None:
+        if not self._listed or self._options.max_age_ms < math.inf:
+            return
+        present = {self._key(file.uri) for file in self._listed}
+        oldest_ms = self._newest_ms - _GONE_FILES_KEPT_MS
+        self._seen = {key: file for key, file in self._seen.items() if key in present or file.modified_ms >= oldest_ms}
+
     def compact_if_due(self) -> None:
         """The latest record must be committed."""
         interval = max(_LEAST_RECORDS_PER_SNAPSHOT, len(self._seen) // _SNAPSHOT_FILES_PER_RECORD)
@@ -126,6 +141,7 @@ class SourceLog:
         for file in list(filter(self._is_expired, self._seen.values())):
             del self._seen[self._key(file.uri)]
             self._oldest_ms = max(self._oldest_ms, file.modified_ms + 1)
+        self._forget_gone_files()
         snapshot = {
             "newest_ms": self._newest_ms,
             "oldest_ms": self._oldest_ms,

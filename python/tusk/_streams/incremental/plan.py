@@ -52,16 +52,16 @@ class IncrementalPlan:
         check_query(frame.node, output_mode, session.settings)
         self._session = session
         self._frame = frame
-        self._policy = session.settings[_POLICY_KEY].lower()
-        if self._policy not in _POLICIES:
-            raise error("IllegalArgumentException", "", f"{_POLICY_KEY} is {self._policy}: choose min or max.")
+        policy = session.settings[_POLICY_KEY].lower()
+        if policy not in _POLICIES:
+            raise error("IllegalArgumentException", "", f"{_POLICY_KEY} is {policy}: choose min or max.")
         needed = [*frame.columns, *frame.node.layout.columns()]
         self._root = Planner(session.resolver, output_mode).plan(frame.node, needed)
         operators = list(self._root.walk())
         self._stateful = [each for each in operators if isinstance(each, Stateful)]
         self._watermarks = [each for each in operators if isinstance(each, Watermark)]
-        # Spark keeps the policy that a checkpoint began with.
-        self.fixed_settings = {_POLICY_KEY: self._policy} if len(self._watermarks) > 1 else {}
+        # The checkpoint replaces these by the values that it began with.
+        self.fixed_settings = {_POLICY_KEY: policy} if len(self._watermarks) > 1 else {}
         self._observers = [each for each in operators if isinstance(each, CollectMetrics)]
         self._stores = contextlib.ExitStack()
         self._watermark_ms = 0
@@ -89,7 +89,8 @@ class IncrementalPlan:
             batch = batch._replace(previous_watermark_ms=batch.watermark_ms)
         context = BatchContext(self._session, batch, dict(zip(self.streams, inputs)), {})
         node = self._root.run(context) or empty_scan(self._frame.columns)
-        chosen = _POLICIES[self._policy]([each.watermark_ms for each in self._watermarks] or [0])
+        choose = _POLICIES[self.fixed_settings.get(_POLICY_KEY, "min")]
+        chosen = choose([each.watermark_ms for each in self._watermarks] or [0])
         self._watermark_ms = batch.watermark_ms
         self.next_watermark_ms = max(batch.watermark_ms, chosen)
         self.input_rows = [context.input_rows.get(stream) for stream in self.streams]
