@@ -155,12 +155,7 @@ class History:
         if old and mode == "append":
             new = Table(**{**vars(old), "rows": old.rows + rows})
         elif old and truncates:
-            # MySQL hides such a key from the user, and nothing short of TRUNCATE would notice it.
-            is_unnoticed = old.cascades and old.referrer.startswith("sales") and not self.is_postgres
-            if user == "clerk" or old.referrer and not is_unnoticed:
-                return None
-            has_trigger = f"sales.log_{name[-1]}" in self.tables and name.startswith("shop")
-            if old.referrer and has_trigger and old.rows:
+            if user == "clerk" or old.referrer:
                 return None
             new = Table(**{**vars(old), "rows": rows})
         else:

@@ -143,21 +143,24 @@ class MySqlTest(ServerCases, unittest.TestCase):
         self.write(spark.createDataFrame([("\\'\0",)]), url=url)
         self.assertEqual(rows_of(self.read(url=url)), [("\\'\0",)])
 
-    def test_truncate_spares_a_referring_table_that_the_user_cannot_see(self):
+    def test_truncate_fails_for_a_referring_table_that_the_user_cannot_see(self):
         self.sql("CREATE TABLE t (id bigint PRIMARY KEY); INSERT INTO t VALUES (1); CREATE DATABASE hidden")
         self.addCleanup(self.sql, "DROP DATABASE hidden")
         self.sql("CREATE USER reloader IDENTIFIED BY 'secret'; GRANT ALL ON shop.* TO reloader")
         options = {"user": "reloader", "password": "secret", "truncate": True}
         columns = "id bigint, FOREIGN KEY (id) REFERENCES shop.t (id)"
 
-        self.sql(f"CREATE TABLE hidden.orders ({columns} ON DELETE CASCADE); INSERT INTO hidden.orders VALUES (1)")
-        self.write(spark.range(3), "overwrite", **options)
-        self.assertEqual(self.sql("SELECT id FROM hidden.orders"), [(1,)])
+        for rule in "CASCADE", "SET NULL", "RESTRICT":
+            self.sql(f"CREATE TABLE hidden.orders ({columns} ON DELETE {rule}); INSERT INTO hidden.orders VALUES (1)")
+            with self.subTest(rule), self.fails("foreign key"):
+                self.write(spark.range(2, 4), "overwrite", **options)
+            self.assertEqual((self.ids(), self.sql("SELECT id FROM hidden.orders")), ([1], [(1,)]))
+            self.sql("DROP TABLE hidden.orders")
 
-        self.sql(f"CREATE TABLE hidden.bills ({columns}); INSERT INTO hidden.bills VALUES (2)")
-        with self.fails("foreign key"):
-            self.write(spark.range(1), "overwrite", **options)
+        with mock.patch("tusk._jdbc.mysql.MySqlConnection.in_two_steps", side_effect=AssertionError("not atomic")):
+            self.write(spark.range(3), "overwrite", **options)
         self.assertEqual(self.ids(), [0, 1, 2])
+        self.assertIn("InnoDB", self.sql("SHOW CREATE TABLE t")[0][1])
 
     def test_a_tree_is_reloaded_unless_a_hidden_table_refers_to_it(self):
         self.sql("CREATE TABLE t (id bigint PRIMARY KEY, up bigint, FOREIGN KEY (up) REFERENCES t (id))")

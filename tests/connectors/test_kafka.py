@@ -222,6 +222,9 @@ class Writes(KafkaCase):
         ignored_options._reported.clear()
         options = dict(kafka_acks=1, kafka_retries=2, kafka_buffer_memory=1, kafka_session_timeout_ms=9000)
         options |= dict(kafka_sasl_password="hush", kafka_ssl_truststore_location="ca.pem", kafka_transactional_id="t")
+        with self.assertRaisesRegex(Exception, "without TLS.*kafka.security.protocol"):
+            self.write(spark.sql("SELECT 'secret' value"), **options)
+        options["kafka_security_protocol"] = "PLAINTEXT"
         with self.warnings() as printed:
             for _ in range(2):
                 self.write(spark.sql("SELECT 'a' value"), **options)

@@ -245,13 +245,28 @@ def test_an_error_can_be_told_not_to_quote_a_row(postgres):
 
 
 def test_parameters_without_effect_are_named_once(server):
-    url = f"{server.url}{'&' if '?' in server.url else '?'}maxRows=5&tcpKeepAlive=true"
+    url = f"{server.url}{'&' if '?' in server.url else '?'}fetchRows=5&tcpKeepAlive=true"
     with warnings() as text:
         write(server, spark.range(1), url=url, sslCiphers="a secret", rewriteBatchedStatements=True, useSSL=False)
         read(server, url=url, sslCiphers="a secret", host="127.0.0.1")
     [line] = text.getvalue().splitlines()
-    assert "maxRows" in line and "sslciphers" in line
+    assert "fetchRows" in line and "sslciphers" in line
     assert not any(word in line.lower() for word in ("secret", "tcpkeepalive", "rewrite", "usessl"))
+
+
+@pytest.mark.parametrize(
+    "url",
+    [
+        "mysql://127.0.0.1:1/d?maxRows=5",
+        "mariadb://127.0.0.1:1/d?enabledSslCipherSuites=x",
+        "sqlite:d?date_class=text",
+        "sqlite:d?key=secret",
+        "sqlite:file:d?mode=memory",
+    ],
+)
+def test_a_parameter_that_changes_values_or_protects_data_is_not_ignored(url):
+    with pytest.raises(NotImplementedError):
+        spark.range(1).write.jdbc(f"jdbc:{url}", "t")
 
 
 def test_mysqls_parameters_are_read_as_by_its_driver(mariadb):
@@ -274,13 +289,12 @@ def test_truncate_fires_no_trigger_and_restarts_the_numbers(mariadb):
     write(mariadb, rows.limit(1).withColumn("id", F.lit(None).cast("int")), "overwrite", truncate=True)
     write(mariadb, rows)
     assert ids(mariadb) == [1, 2, 3, 4]
-    with warnings() as text:
-        write(mariadb, rows.limit(2), "overwrite", "loader", truncate=True)
-    assert "AUTO_INCREMENT was not reset" in text.getvalue()
+    write(mariadb, rows.limit(2), "overwrite", "loader", truncate=True)
+    assert ids(mariadb) == [1, 2]
     mariadb.sql("CREATE TRIGGER logged AFTER DELETE ON t FOR EACH ROW INSERT INTO sales.log VALUES (OLD.id)")
     with warnings() as text:
         write(mariadb, rows, "overwrite", "loader", truncate=True)
-    assert "two steps" in text.getvalue()
+    assert "fire its triggers" in text.getvalue()
     assert (ids(mariadb), ids(mariadb, "sales.log")) == ([1, 2, 3], [])
 
 

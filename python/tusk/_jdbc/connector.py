@@ -11,6 +11,7 @@ from typing import Any
 from pyspark.sql import types as T
 
 from tusk._client.errors import analysis_error, refusal
+from tusk._jdbc import parameters
 from tusk._jdbc.database import Database, parse_url
 from tusk._jdbc.reading import JdbcSource
 from tusk._jdbc.writing import save
@@ -47,6 +48,7 @@ def _database(session: Any, options: Mapping[str, str]) -> Database:
     database.options.refuse("keytab", "principal")
     database.options.refuse_other_than("connectionProvider", "basic")
     database.options.refuse_other_than("preferTimestampNanos", "false")
+    parameters.check(database)
     return database
 
 

@@ -184,14 +184,6 @@ class MySqlConnection(Connection):
         if children := self.rows(f"SELECT table_name FROM information_schema.key_column_usage WHERE {refers}"):
             raise self.failure(f"A foreign key of {children[0][0]} refers to {table}. Drop the key, or append.")
 
-    def keys_to_itself(self, table: Table) -> list[str]:
-        """Returns each as the server's messages name it."""
-        keys = self.rows(
-            "SELECT table_schema, table_name, constraint_name FROM information_schema.key_column_usage "
-            f"WHERE {self._is_table(table)} AND {self._is_table(table, 'referenced_')}"
-        )
-        return ["{}.{}, CONSTRAINT {}".format(*map(self.quoted, names)) for names in keys]
-
     def engine_without_transactions(self, table: Table) -> str | None:
         engines = self.rows(
             "SELECT engine FROM information_schema.tables JOIN information_schema.engines USING (engine) "

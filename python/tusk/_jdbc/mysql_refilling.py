@@ -30,13 +30,12 @@ WHERE privilege_type = 'INSERT' AND replace(grantee, '''', '') = current_user()
 """
 # They also count the statements of triggers, even of those that the user may not see.
 _STATEMENT_COUNTERS = "insert insert_select replace replace_select update update_multi delete delete_multi".split()
-_MOST_LEVELS = 20
-_MOST_WARNINGS = 10_000
+_NOT_IN_PLACE_CODES = (1845, 1846)
 _LOCK_SECONDS = 2
 
 
-class _TriggersHaveWritten(Exception):
-    pass
+class _NeedsTruncate(Exception):
+    """Rolls back a transaction that has only shown that the table takes the rows. Its text is the reason."""
 
 
 def refill(connection: MySqlConnection, table: Table, rows: Rows) -> None:
@@ -47,16 +46,17 @@ def refill(connection: MySqlConnection, table: Table, rows: Rows) -> None:
         connection.append(table, rows)
         return
     counted = [name for name, *_, extra in connection.rows(f"SHOW COLUMNS FROM {table}") if "auto_increment" in extra]
+    may_be_parent = checks_keys and _may_have_hidden_children(connection, table)
     try:
         with connection.transaction(table):
-            if checks_keys and not connection.rows(_SEES_ALL_TABLES):
-                _check_hidden_keys(connection, table)
             has_triggers = _delete_all(connection, table)
             connection.load(table, _numbered(connection, rows, counted[0]) if counted else rows)
-            if has_triggers:  # The transaction has at least shown that the table takes the rows.
-                raise _TriggersHaveWritten
-    except _TriggersHaveWritten:
-        with connection.in_two_steps(table, f"TRUNCATE TABLE {table}", "DELETE would fire its triggers"):
+            if has_triggers:
+                raise _NeedsTruncate("DELETE would fire its triggers")
+            if may_be_parent:
+                raise _NeedsTruncate("only TRUNCATE notices the foreign keys of tables that this user cannot see")
+    except _NeedsTruncate as reason:
+        with connection.in_two_steps(table, f"TRUNCATE TABLE {table}", str(reason)):
             connection.append(table, rows)
     else:
         if counted:
@@ -64,9 +64,9 @@ def refill(connection: MySqlConnection, table: Table, rows: Rows) -> None:
 
 
 @contextlib.contextmanager
-def _for_all_rows(connection: MySqlConnection, table: Table, checks_keys: bool) -> Iterator[None]:
+def _for_all_rows(connection: MySqlConnection, table: Table) -> Iterator[None]:
     try:
-        with connection.variables(sql_safe_updates=0, foreign_key_checks=int(checks_keys)):
+        with connection.variables(sql_safe_updates=0, foreign_key_checks=0):
             yield
     except SparkException as error:
         if connection.error_code != ER.TABLEACCESS_DENIED_ERROR:
@@ -97,33 +97,19 @@ def _writing_statements(connection: MySqlConnection) -> int:
 def _delete_all(connection: MySqlConnection, table: Table) -> bool:
     """Nothing cascades. Returns whether triggers have written to other tables."""
     before = _writing_statements(connection)
-    with _for_all_rows(connection, table, checks_keys=False):
+    with _for_all_rows(connection, table):
         _, statements = _delete_in_batches(connection, f"DELETE FROM {table}")
     return _writing_statements(connection) > before + statements
 
 
-def _check_hidden_keys(connection: MySqlConnection, table: Table) -> None:
-    """The catalog hides the keys of tables on which the user has no rights, so a trial run lets them refuse."""
-    connection.execute("SAVEPOINT tusk_trial")
-    with _for_all_rows(connection, table, checks_keys=True):
-        if own_keys := connection.keys_to_itself(table):
-            _delete_trees(connection, table, own_keys)
-        else:
-            _delete_in_batches(connection, f"DELETE FROM {table}")
-    connection.execute("ROLLBACK TO SAVEPOINT tusk_trial")
-
-
-def _delete_trees(connection: MySqlConnection, table: Table, own_keys: list[str]) -> None:
-    """Each round deletes the leaves, and skips their parents. The warnings then tell which keys hold the rest."""
-    statement = f"DELETE IGNORE FROM {table}"
-    for _ in range(_MOST_LEVELS):
-        deleted, _ = _delete_in_batches(connection, statement)
-        if not deleted:
-            break
-    connection.succeeds(f"SET max_error_count = {_MOST_WARNINGS}")
-    connection.execute(f"{statement} LIMIT {_MOST_WARNINGS}")
-    if any(not any(key in text for key in own_keys) for text in connection.warnings(*REFERENCED_CODES)):
-        raise connection.failure(f"A foreign key of another table refers to {table}. Drop the key, or append.")
+def _may_have_hidden_children(connection: MySqlConnection, table: Table) -> bool:
+    """The catalog hides the foreign keys of tables on which the user has no rights. Such a key needs an index here."""
+    if connection.rows(_SEES_ALL_TABLES) or not connection.rows(f"SHOW INDEX FROM {table}"):
+        return False
+    # This changes nothing, since no engine is replaced in place. The server objects to that only after it has found
+    # no foreign key from or to the table.
+    is_refused = not connection.succeeds(f"ALTER TABLE {table} ENGINE = MyISAM, ALGORITHM = INPLACE")
+    return not (is_refused and connection.error_code in _NOT_IN_PLACE_CODES)
 
 
 def _numbered(connection: MySqlConnection, rows: Rows, column: str) -> Rows:

@@ -1,9 +1,10 @@
-"""Names each option and each parameter of a URL that has no effect here, unless that is known to do no harm."""
+"""The options and parameters of a URL that have no effect here. Each is refused, named, or known to do no harm."""
 
 from __future__ import annotations
 
 import re
 
+from tusk._client.errors import refusal
 from tusk._jdbc.database import Database
 
 
@@ -82,7 +83,6 @@ _HARMLESS = _names("""
 _HARMLESS_VALUES = {
     "allowpublickeyretrieval": ("true",),
     "jdbccomplianttruncation": ("true",),
-    "sendfractionalseconds": ("true",),
     "sslnegotiation": ("postgres",),
     "synchronous": ("off", "normal", "full", "0", "1", "2"),
     "usessl": ("false",),
@@ -90,10 +90,39 @@ _HARMLESS_VALUES = {
     "readonly": ("false",),
     "password": ("",),
 }
+# In Java's drivers these change values or protect data. The value after a name is the one that Tusk follows.
+_REFUSED_FOR_POSTGRES = """
+    convertBooleanToNumeric=false sslfactoryarg sslpasswordcallback kerberosServerName gssUseDefaultCreds=false
+    ssl_insecure=false sslTrustStorePath
+"""
+_REFUSED_FOR_MYSQL = """
+    maxRows=-1 sendFractionalSeconds=true sendFractionalSecondsForTime=true padCharsWithSpace=false
+    blobsAreStrings=false functionsNeverReturnBlobs=false treatMysqlDatetimeAsTimestamp=false
+    transformedBitIsBoolean=false timezone=disable transactionIsolation queryInterceptors statementInterceptors
+    propertiesTransform tlsCiphersuites enabledSSLCipherSuites fipsCompliantJsse=false paranoid=false restrictedAuth
+    disabledAuthenticationPlugins authenticationPlugins credentialType
+"""
+_REFUSED = {
+    "postgresql": _REFUSED_FOR_POSTGRES,
+    "redshift": _REFUSED_FOR_POSTGRES,
+    "mysql": _REFUSED_FOR_MYSQL,
+    "mariadb": _REFUSED_FOR_MYSQL,
+    "sqlite": "date_class=integer date_precision=milliseconds date_string_format cipher key hexkey_mode",
+}
+
+
+def check(database: Database) -> None:
+    for entry in _REFUSED[database.product].split():
+        name, _, followed = entry.partition("=")
+        if database.options.text(name, "").lower() not in ("", followed):
+            raise refusal(f"The parameter {name} of jdbc:{database.product}")
+    if database.product == "sqlite" and database.options.get("mode") == "memory":
+        raise refusal("A SQLite database that is not a file")
 
 
 def without_effect(database: Database) -> list[str]:
     known = _OF_SPARK | _HONOURED[database.product] | _HARMLESS
+    known |= {entry.partition("=")[0] for entry in _names(_REFUSED[database.product])}
     harmless = dict(_HARMLESS_VALUES)
     for value, names in (
         (database.host, "host PGHOST"),
@@ -106,7 +135,5 @@ def without_effect(database: Database) -> list[str]:
         for name, value in database.properties.items()
         if name not in known and str(value).lower() not in harmless.get(name, ())
     ]
-    if database.product == "sqlite" and database.options.get("mode") == "memory":
-        found.append("mode")
     spellings = {name.lower(): name for name in re.findall(r"[?&;]([^?&;=]+)=", database.options.text("url", ""))}
     return [spellings.get(name, name) for name in found]

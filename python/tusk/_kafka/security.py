@@ -14,8 +14,8 @@ from tusk._tables.formats.options import bad_option
 
 _MECHANISMS = ("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512")
 _REFUSED = """
-    sasl.client.callback.handler.class sasl.login.callback.handler.class sasl.login.class security.providers
-    ssl.cipher.suites ssl.engine.factory.class ssl.provider
+    config.providers sasl.client.callback.handler.class sasl.login.callback.handler.class sasl.login.class
+    security.providers ssl.cipher.suites ssl.engine.factory.class ssl.provider
 """.split()
 _JAAS_OPTION = re.compile(r"""(\w+)\s*=\s*(?:(["'])((?:\\.|(?!\2)[^\\])*)\2|([^\s;]+))""")
 _PEM_BLOCK = re.compile(r"-----BEGIN ([A-Z ]+)-----(.*?)-----END \1-----", re.DOTALL)
@@ -27,6 +27,10 @@ def settings(given: Mapping[str, str]) -> dict[str, str]:
     for name in _REFUSED:
         if given.get(name):
             raise refusal(f"The option kafka.{name}")
+    protecting = sorted(name for name, value in given.items() if value and name.startswith(("ssl.", "sasl.")))
+    if protecting and "security.protocol" not in given:
+        text = f"kafka.{protecting[0]} is set, but messages would travel without TLS or a login."
+        raise bad_option(f"{text} Set kafka.security.protocol to SSL, SASL_SSL, SASL_PLAINTEXT or PLAINTEXT.")
     found = {"security.protocol": protocol}
     if protocol.startswith("SASL"):
         found |= _sasl_settings(given)
