@@ -14,6 +14,7 @@ from pyspark.sql import functions as F
 
 from tusk._fs import stream_logs
 from tusk._streams import metadata_log
+from tusk._streams.incremental.plan import IncrementalPlan
 
 pytestmark = pytest.mark.usefixtures("spark")
 
@@ -153,12 +154,15 @@ class ChangedQueryTest(RestartCase):
         writer.start().awaitTermination()
         return found
 
-    def test_other_columns_and_windows_are_refused(self):
+    def test_other_columns_formulas_and_windows_are_refused(self):
         events = self.events
         packed = events.select(F.from_json(F.to_json(F.struct("a", "b")), "a INT, b INT").alias("s"))
         changes = [
             (events.agg(F.sum("a"), F.sum("b")), events.agg(F.sum("b"), F.sum("a"))),
             (packed.groupBy("s.a").count(), packed.groupBy("s.b").count()),
+            (events.agg(F.sum("a")), events.withColumn("a", F.col("a") * 100).agg(F.sum("a"))),
+            (events.selectExpr("a % 2 k").dropDuplicates(), events.selectExpr("a % 3 k").dropDuplicates()),
+            (events.fillna(0).agg(F.sum("a")), events.fillna(1).agg(F.sum("a"))),
             (events.dropDuplicates(["a"]), events.dropDuplicates(["b"])),
             [events.groupBy(F.window("time", length)).count() for length in ("1 minute", "1 hour")],
         ]
@@ -168,8 +172,7 @@ class ChangedQueryTest(RestartCase):
             with self.subTest(number), self.fails("STATE_STORE_SCHEMA_NOT_COMPATIBLE.* where this query has"):
                 self.run_batch(new)
         self.configure("stateStore.stateSchemaCheck", False)
-        with self.warns("another window"):
-            self.run_batch(new)
+        self.run_batch(new)
 
     def test_sum_and_try_sum_of_a_wide_decimal_have_a_column_each_as_in_released_checkpoints(self):
         wide = F.col("a").cast("decimal(38, 18)")
@@ -177,20 +180,52 @@ class ChangedQueryTest(RestartCase):
         with self.fails("STATE_STORE_SCHEMA_NOT_COMPATIBLE"):
             self.run_batch(self.events.agg(F.sum(wide)))
 
-    def test_another_formula_warns_and_another_alias_does_not(self):
-        with self.warns("another sum"):
-            self.run_batch(self.events.agg(F.sum("a")))
-            self.run_batch(self.events.where("a > 0").withColumnRenamed("a", "c").agg(F.sum("c")))
-            self.assertEqual(self.run_batch(self.events.agg(F.sum(F.col("a") * 10))), [(12,)])
-
-    def test_a_commit_of_an_earlier_release_has_no_inputs(self):
-        self.run_batch(self.events.agg(F.sum("a")))
-        uri = f"{self.checkpoint}/commits/0"
-        commit = metadata_log.read_record(uri)
-        del commit["state"][0]["inputs"]
-        metadata_log.write_record(uri, commit, replace=True)
+    def test_a_filter_an_alias_and_sql_are_no_change(self):
+        self.run_batch(self.events.agg(F.sum(F.col("a") * 2)))
+        self.events.where("a > 0").selectExpr("2 * a c").createOrReplaceTempView(self.name)
         with self.warns():
-            self.assertEqual(self.run_batch(self.events.agg(F.sum("a"))), [(2,)])
+            self.assertEqual(self.run_batch(spark.sql(f"SELECT SUM(c) + 1 AS total FROM {self.name}")), [(5,)])
+
+    def test_formulas_keep_the_spelling_that_checkpoints_have(self):
+        events = self.events
+        window = "window(timestamp_seconds(`n`), windows of 60.0 s every 60.0 s from 0.0 s)"
+        doubled = F.udf(lambda value: 2 * value, "int")
+        for frame, expected in [
+            (events.groupBy(F.window("time", "60 seconds")).count(), [window, "count(1)"]),
+            (events.groupBy(F.col("a") == "1").avg("b"), ["=('1', `n`)", "avg(`m`)"]),
+            (events.agg(F.avg(F.col("a").cast("decimal(9, 2)"))), ["avg(cast(`n`, decimal(9,2)))"]),
+            (
+                events.selectExpr("count_if(a > 1)", "first(b) FILTER (WHERE a < 2)", "percentile(a, 0.5)"),
+                ["count_if(>(`n`, 1))", "where(first(`m`), <(`n`, 2))", "percentile(`n`, 0.5)"],
+            ),
+            (events.rollup("a").agg(F.max(doubled("b"))), ["`n`", "grouping sets [[0], []]", "max(<lambda> udf(`m`))"]),
+            (events.agg(F.sum(F.rand())), ["sum(rand())"]),
+            (events.groupBy(F.from_json(F.lit("{}"), "x INT, y INT").x).count(), ["from_json('{}').x", "count(1)"]),
+            (
+                events.select(F.explode(F.transform(F.array("a"), lambda each: each - 1))).distinct(),
+                ["explode(transform(array(`n`), -($0.0, 1)))"],
+            ),
+            (events.select("a").union(events.select("b")).distinct(), ["union(`n`, `m`)"]),
+            (events.groupBy().pivot("a", [1]).agg(F.max("time")), ["where(max(timestamp_seconds(`n`)), <=>(1, `n`))"]),
+        ]:
+            with self.subTest(expected[-1]):
+                plan = IncrementalPlan(spark._tables.tables, frame._plan.frame, "update")
+                self.assertEqual(plan._stateful[0].formulas, expected)
+
+    def test_a_commit_of_an_earlier_release_has_no_formulas(self):
+        inputs = [{"label": "sum(a)", "columns": ["n"], "windows": [], "formula": 305419896}]
+        self.run_batch(self.events.agg(F.sum("a")))
+        for number, stored in enumerate([{}, {"inputs": inputs}]):
+            uri = f"{self.checkpoint}/commits/{number}"
+            commit = metadata_log.read_record(uri)
+            del commit["state"][0]["formulas"]
+            commit["state"][0].update(stored)
+            metadata_log.write_record(uri, commit, replace=True)
+            if stored:
+                with self.fails("where this query has"):
+                    self.run_batch(self.events.agg(F.sum("b")))
+            with self.warns():
+                self.assertEqual(self.run_batch(self.events.agg(F.sum("a"))), [(4 if stored else 2,)])
 
     def test_sources_must_keep_their_order_and_the_policy_stays(self):
         first, second = (

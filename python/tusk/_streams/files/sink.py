@@ -100,6 +100,7 @@ class FileSink(Sink):
         names = output.stage(attempt.staging, self._uri)
         targets = attempt.targets(names, output.format.extension())
         if not self._log.exists:
+            self._log.check_still_missing()
             self._log.create(f"{attempt.folder}/log", self._earlier_files(output))
         self._log.write_draft(attempt.draft, list(targets.values()))
         attempt.publish(targets)

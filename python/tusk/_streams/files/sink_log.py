@@ -132,6 +132,10 @@ class SinkLog:
     def has(self, batch_id: int) -> bool:
         return batch_id + self._shift <= self._latest
 
+    def check_still_missing(self) -> None:
+        if fs.status(f"{self._folder}/{_WRITER}"):
+            raise self._taken()
+
     def create(self, draft: str, earlier_files: Sequence[fs.Entry]) -> None:
         """`draft` is a free name for a folder. Readers go on seeing the earlier files."""
         fs.make_folders(draft)

@@ -8,7 +8,6 @@ from collections.abc import Iterator, Sequence
 import numpy as np
 import pyarrow as pa
 
-from tusk._streams.incremental import state_inputs
 from tusk._streams.incremental.aggregate_buffers import buffers_of
 from tusk._streams.incremental.observers import event_micros
 from tusk._streams.incremental.operators import MICROS_PER_MS, BatchContext, Operator
@@ -67,7 +66,8 @@ class Aggregation(Stateful):
         self._new = [column for each in buffers for column in each.new]
         self._merged = [expr for each in buffers for expr in each.merged]
         self._results = [(column, each.result) for (column, _), each in zip(values, buffers)]
-        self.inputs = state_inputs.describe(node.child, [*node.keys, *(call for _, call in values)])
+        self.stored_columns += [column for column, _ in node.values]
+        self.formulas = list(node.formulas)
         self.schema += ": " + ", ".join(signature(each.function, each.old) for each in buffers)
 
     def _update(self, context: BatchContext, node: nodes.Node | None) -> nodes.Node | None:

@@ -7,7 +7,6 @@ from collections.abc import Sequence
 import pyarrow as pa
 import pyarrow.compute as pc
 
-from tusk._streams.incremental import state_inputs
 from tusk._streams.incremental.observers import event_micros
 from tusk._streams.incremental.operators import MICROS_PER_MS, BatchContext, Operator
 from tusk._streams.incremental.row_encoding import encode_rows
@@ -32,7 +31,6 @@ class Deduplication(Stateful):
         super().__init__(
             child, "dedupeWithinWatermark" if node.within_watermark else "dedupe", node.keys, self._expires
         )
-        self.inputs = state_inputs.describe(node.child, node.keys)
         self._custom_metrics[_DUPLICATES] = 0
         self._node = node
         self._columns = columns

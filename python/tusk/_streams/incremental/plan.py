@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from tusk._client.errors import error
+from tusk._properties import is_true
 from tusk._streams.incremental import state_inputs
 from tusk._streams.incremental.checks import ALLOW_MULTIPLE, check_query
 from tusk._streams.incremental.observers import CollectMetrics, Watermark
@@ -76,8 +77,9 @@ class IncrementalPlan:
         schemas = [operator.schema for operator in self._stateful]
         if committed is not None and (stored := [each["schema"] for each in committed]) != schemas:
             raise _changed_state(stored, schemas)
-        for record, operator in zip(committed or (), self._stateful):
-            state_inputs.check(record.get("inputs", ()), operator.inputs, self._session.settings)
+        if committed and is_true(self._session.settings.get(state_inputs.CHECK_KEY, "true")):
+            for record, operator in zip(committed, self._stateful):
+                state_inputs.check(record, operator)
         for at, operator in enumerate(self._stateful):
             operator.store = StateStore(f"{folder}/{at}", committed[at]["file"] if committed else None)
             self._stores.callback(operator.store.close)
@@ -102,7 +104,7 @@ class IncrementalPlan:
         return [
             {
                 "schema": operator.schema,
-                "inputs": [each._asdict() for each in operator.inputs],
+                "formulas": operator.formulas,
                 "file": operator.commit(batch.id),
             }
             for operator in self._stateful

@@ -15,7 +15,6 @@ from tusk._streams.incremental.observers import Watermark, event_micros
 from tusk._streams.incremental.operators import MICROS_PER_MS, BatchContext, Operator
 from tusk._streams.incremental.row_encoding import decode_rows, encode_rows
 from tusk._streams.incremental.spooled_rows import spooled
-from tusk._streams.incremental.state_inputs import StateInput
 from tusk._streams.incremental.state_store import StateStore
 from tusk._tables.plan import nodes
 from tusk._tables.plan.expressions import Column, Expr
@@ -37,7 +36,7 @@ def signature(name: str, exprs: Sequence[Expr]) -> str:
 
 
 class Stateful(Operator):
-    """`name` is Spark's. A checkpoint fits only an operator with the same `schema`."""
+    """`name` is Spark's. A checkpoint fits only an operator with the same `schema` and `formulas`."""
 
     store: StateStore  # The plan opens and closes it.
 
@@ -45,7 +44,8 @@ class Stateful(Operator):
         super().__init__(child)
         self._name = name
         self.schema = signature(name, keys) + (" with watermark" if expires else "")
-        self.inputs: list[StateInput] = []  # Of its keys, and then of its aggregate functions.
+        self.stored_columns = list(keys)  # An aggregation adds those of its functions.
+        self.formulas = [key.formula for key in keys]
         self.follows_watermark = any(isinstance(each, Watermark) for each in child.walk())
         self._metrics = dict.fromkeys(_METRICS.split(), 0)
         self._custom_metrics: dict[str, int] = {}

@@ -220,8 +220,8 @@ class Columns:
         assert isinstance(generator, E.Generator)
         if generator not in self._exploded:
             (array,) = self.of([generator.array])
-            position = new_column(D.INT, generator.outer, "pos")
-            element = new_column(generator.type, generator.outer or array.type.containsNull, "col")
+            position = new_column(D.INT, generator.outer, "pos", f"{generator.formula}.pos")
+            element = new_column(generator.type, generator.outer or array.type.containsNull, "col", generator.formula)
             self.node = nodes.Explode(self.node, array, generator.outer, position, element)
             self._exploded[generator] = position, element
         return self._exploded[generator]

@@ -18,7 +18,7 @@ from tusk._tables.analysis.scope import OuterScope
 from tusk._tables.analysis.subqueries import In, Subquery, without_in
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan import expressions as E
-from tusk._tables.plan import nodes
+from tusk._tables.plan import formulas, nodes
 from tusk._tables.plan.expressions import Expr, SortKey, column_for, conjuncts, is_call, joined, literal, new_column
 from tusk._tables.plan.nodes import Layout
 from tusk._tables.plan.stream_nodes import marked_unsupported
@@ -208,7 +208,8 @@ def union(resolver: Resolver, frames: Sequence[Frame]) -> Frame:
         if (kind := D.widest((column.type for column in group), resolver.session.settings.ansi)) is None:
             kinds = " and ".join(D.sql_name(column.type) for column in group)
             raise analysis_error("INCOMPATIBLE_COLUMN_TYPE", f"Column {at + 1} of the inputs has the types {kinds}.")
-        outputs.append(new_column(kind, any(column.nullable for column in group), group[0].label))
+        formula = formulas.of_call("union", [column.formula for column in group])
+        outputs.append(new_column(kind, any(column.nullable for column in group), group[0].label, formula))
     children, sides, offset = [], [], 0
     for frame in frames:  # The partitions of one input follow those of the one before.
         columns, layout = columns_of(resolver, frame), frame.node.layout

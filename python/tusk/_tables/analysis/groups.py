@@ -15,7 +15,7 @@ from tusk._tables.analysis.resolver import Resolver
 from tusk._tables.functions.registry import lacks_distinct
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan import expressions as E
-from tusk._tables.plan import nodes
+from tusk._tables.plan import formulas, nodes
 from tusk._tables.plan.expressions import (
     Column,
     Expr,
@@ -77,6 +77,10 @@ class Groups:
         self._exprs = list(keys)
         self._keys = self._columns.of(keys)
         self._aggregates: dict[Expr, Column] = {}
+        self._formulas = [key.formula for key in keys]
+        if sets is not None:
+            self._formulas.append(f"grouping sets {[list(each) for each in sets]}")
+        self._aggregate_formulas: dict[str, None] = {}
         self._set: Expr | None = None
         self._extra_keys: list[Column] = []
         if sets == [[]] and not keys and is_true(resolver.settings[_EMPTY_SET_HAS_A_ROW]):
@@ -109,7 +113,7 @@ class Groups:
         is_key_of_set = self._set is not None and expr in self._exprs  # Even a literal becomes null then.
         found = self._keys[self._exprs.index(expr)] if is_key_of_set else expr.rewritten(self._after)
         field = expr.naming.field if found == expr else None
-        return found.but(label=expr.label, naming=expr.naming._replace(field=field))
+        return found.but(label=expr.label, naming=expr.naming._replace(field=field), formula=expr.formula)
 
     def _after(self, expr: Expr) -> Expr | None:
         # A constant key becomes null in a rollup. In a stream, one such as current_date() changes between batches.
@@ -121,6 +125,8 @@ class Groups:
                 raise analysis_error(
                     "NESTED_AGGREGATE_FUNCTION", f"{expr.label} has an aggregate function in its argument."
                 )
+            if expr.formula != formulas.UNKNOWN:
+                self._aggregate_formulas[expr.formula] = None
             if isinstance(expr, CheckedSum) and not self._input.node.is_streaming:
                 return self.after(sum_in_group(expr))
             if isinstance(expr, Percentile) and self._input.node.is_streaming:
@@ -152,7 +158,7 @@ class Groups:
         """Spark's groups come by the partition that has their state."""
         delays = [expr.naming.delay_ms for expr in self._exprs]
         times = [EventTime(key, delay) for key, delay in zip(self._keys, delays) if delay is not None]
-        node = StreamingAggregate(self._columns.node, keys, values, times)
+        node = StreamingAggregate(self._columns.node, keys, values, times, [*self._formulas, *self._aggregate_formulas])
         if not keys or not all(isinstance(key.type, HASHED) for key in keys):
             return node
         bucket = self._bucket(keys)

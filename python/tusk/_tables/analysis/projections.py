@@ -76,7 +76,8 @@ def _generated(columns: Columns, item: Item) -> list[Item]:
     elif generator.flat:
         found.append((generator.naming.name or "col", element))
     else:
-        found += [(name, field_of(element, at)) for at, name in enumerate(element.type.names)]
+        for at, name in enumerate(element.type.names):
+            found.append((name, field_of(element, at).but(formula=f"{element.formula}.{name.lower()}")))
     if item.names and len(item.names) != len(found):
         raise analysis_error(
             "UDTF_ALIAS_NUMBER_MISMATCH",
@@ -97,7 +98,7 @@ def project(resolver: Resolver, frame: Frame, items: Sequence[Item]) -> Frame:
     fields = []
     for item, field, column in zip(items, kept, made):
         name = name_of(item)
-        column = column.but(label=name, naming=E.Naming())
+        column = column.but(label=name, naming=E.Naming(), formula=item.expr.formula)
         if field:
             fields.append(field._replace(name=name, column=column))
         else:

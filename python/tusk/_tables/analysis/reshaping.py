@@ -18,7 +18,7 @@ from tusk._tables.analysis.projections import Item
 from tusk._tables.analysis.resolver import Resolver, only_where, reference
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan import expressions as E
-from tusk._tables.plan import nodes
+from tusk._tables.plan import formulas, nodes
 from tusk._tables.plan.expressions import AggregateCall, Expr, SortKey, case, joined, literal, struct_of, test
 from tusk._tables.plan.parsed_columns import always_parsing
 from tusk._tables.plan.stream_nodes import marked_unsupported
@@ -167,10 +167,12 @@ def _changed(resolver: Resolver, frame: Frame, changes: Iterable[tuple[Field, Ex
 
 
 def _filled(resolver: Resolver, column: Expr, value: Expr, nullable: bool | None = None) -> Expr:
+    formula = formulas.of_call("fillna", [column.formula, value.formula])
     value = resolver.cast(value, column.type)
     may_be_missing = column.nullable or isinstance(column.type, D.FLOATING)
     nullable = value.nullable if nullable is None else nullable
-    return case(_is_missing(resolver, column), value, column).but(nullable=may_be_missing and nullable)
+    found = case(_is_missing(resolver, column), value, column)
+    return found.but(nullable=may_be_missing and nullable, formula=formula)
 
 
 def fill_nulls(resolver: Resolver, frame: Frame, values: Iterable[tuple[Field, Expr]]) -> Frame:
@@ -204,7 +206,8 @@ def replace(resolver: Resolver, frame: Frame, fields: Sequence[Field], pairs: Se
                 for old, by in pairs
                 for part in (resolver.call("=", field.column, old), resolver.cast(by, field.column.type))
             ]
-            new.append((field, case(*branches, field.column)))
+            operands = [field.column.formula, *(part.formula for pair in pairs for part in pair)]
+            new.append((field, case(*branches, field.column).but(formula=formulas.of_call("na.replace", operands))))
     return _changed(resolver, frame, new)
 
 

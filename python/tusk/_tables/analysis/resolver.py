@@ -21,6 +21,7 @@ from tusk._tables.functions import calls, casts
 from tusk._tables.functions.registry import Call, Function, Loop
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan import expressions as E
+from tusk._tables.plan import formulas
 from tusk._tables.plan.expressions import (
     Expr,
     Naming,
@@ -133,7 +134,8 @@ class Resolver:
         return calls.build_labelled(Call(self, Function(name), args))
 
     def cast(self, expr: Expr, kind: T.DataType, or_null: bool = False) -> Expr:
-        return casts.cast(Call(self, Function("cast"), [expr]), expr, kind, or_null)
+        found = casts.cast(Call(self, Function("cast"), [expr]), expr, kind, or_null)
+        return found.but(formula=expr.formula) if found.formula == formulas.UNKNOWN else found
 
     def sql(self, template: str, *args: Expr) -> Expr:
         parameters = {f"p{at}": tree.Resolved(arg) for at, arg in enumerate(args)}
@@ -142,6 +144,8 @@ class Resolver:
         resolver = _TemplateResolver(without_names, None, parameters)
         resolver.draw_keys = self.draw_keys
         found = resolver.resolve(item)
+        if found.formula == formulas.UNKNOWN and not isinstance(found, E.AggregateCall):
+            found = found.but(formula=formulas.of_call(formulas.UNKNOWN, [arg.formula for arg in args]))
         is_new = found.follows_ansi and not found.ansi_mode and not self.in_template
         return found.but(ansi_mode=self.settings.planned_ansi_mode()) if is_new else found
 
@@ -253,7 +257,8 @@ class Resolver:
             raise analysis_error(
                 "INVALID_EXTRACT_BASE_FIELD_TYPE", f'"{holder.label}" is a {D.sql_name(kind)}, and has no parts.'
             )
-        return _fresh(found, label)
+        name = str(self.constant(key)).lower() if isinstance(kind, T.StructType) else ""
+        return _fresh(found, label, f"{holder.formula}.{name}" if name else f"{holder.formula}[{key.formula}]")
 
     def _update(self, item: tree.UpdateField) -> Expr:
         def updated(struct: Expr, path: Sequence[str]) -> Expr:
@@ -278,7 +283,8 @@ class Resolver:
         change = f"WithField({value.label})" if value else "dropfield()"
         is_chained = isinstance(item.struct, tree.UpdateField)
         before = struct.label.removesuffix(")") if is_chained else f"update_fields({struct.label}"
-        return _fresh(updated(struct, item.path), f"{before}, {change})")
+        operands = [struct.formula, repr(".".join(item.path)), *([value.formula] if value else [])]
+        return _fresh(updated(struct, item.path), f"{before}, {change})", formulas.of_call("update_fields", operands))
 
     def _cast(self, item: tree.Cast) -> Expr:
         value = self.resolve(item.operand)
@@ -286,7 +292,8 @@ class Resolver:
         kind = D.in_session(item.type, self.settings)
         label = value.label if isinstance(kind, D.NESTED) else f"{word}({value.label} AS {D.sql_name(kind)})"
         naming = Naming(cast_of=value.naming.name or value.naming.cast_of)
-        return self.cast(value, kind, item.or_null).but(label=label, naming=naming)
+        formula = formulas.of_call(word.lower(), [value.formula, kind.simpleString()])
+        return self.cast(value, kind, item.or_null).but(label=label, naming=naming, formula=formula)
 
     def _alias(self, item: tree.Alias) -> Expr:
         found = self.resolve(item.operand)
@@ -304,7 +311,8 @@ class Resolver:
             position = positioned[-1]
             inner = self._with_draw_key(variables[0] if function in _OF_MAPS else position)
             inner.loops = (*self.loops, Loop(function, earlier, position))
-            inner._variables = self._variables | dict(zip(map(str.lower, item.parameters), variables))
+            numbered = [each.but(formula=f"${len(self.loops)}.{at}") for at, each in enumerate(variables)]
+            inner._variables = self._variables | dict(zip(map(str.lower, item.parameters), numbered))
             body = inner.resolve(item.body)
             written = E.Lambda(variables[: len(item.parameters)], body)
             if len(item.parameters) < len(kinds) and function not in _WITH_POSITION:  # The caller reports this.
@@ -342,11 +350,12 @@ class Resolver:
         args, keywords = self._arguments("", item.args)
         kind = proto_schema_to_pyspark_data_type(message.python_udf.output_type)
         texts = [arg.label for arg in args]
+        formula = formulas.of_call("udf", [arg.formula for arg in args])
         if message.function_name in OwnFunctionCall.NAMES:
             nullable = message.function_name != OwnFunctionCall.NOT_NULL
             call = E.CombinerCall if message.function_name == OwnFunctionCall.COMBINER else E.PythonCall
             own = call(udt_functions.on_stored_values(message, kind), args, kind, nullable)
-            return own.but(label=f"UDF({', '.join(texts)})")
+            return own.but(label=f"UDF({', '.join(texts)})", formula=formula)
         message = udt_functions.converting(message, [arg.type for arg in args], kind)
         message, args = udf_arguments.with_sparks_values(message, args)
         for at, keyword in enumerate(keywords, len(args) - len(keywords)):
@@ -358,7 +367,8 @@ class Resolver:
             node = E.CallOfConstants
         function = PythonFunction(message.SerializeToString(), keywords, item.occurrence)
         found = node(function, [*map(E.for_pandas, args)], kind)
-        return found.but(label=f"{message.function_name}({', '.join(texts)})")
+        formula = f"{message.function_name} {formula}"
+        return found.but(label=f"{message.function_name}({', '.join(texts)})", formula=formula)
 
     def _numbered(self, item: tree.Call, found: Expr) -> Expr:
         """Tells equal volatile calls apart. Each clause counts for itself, so that a key of GROUP BY can be selected."""
@@ -367,7 +377,7 @@ class Resolver:
         seen = self._volatile_calls.setdefault(found, {})
         occurrence, _ = seen.setdefault(id(item), (len(seen), item))
         function = found.function._replace(occurrence=occurrence)
-        return E.VolatileCall(function, found.args, found.type).but(label=found.label)
+        return E.VolatileCall(function, found.args, found.type).but(label=found.label, formula=found.formula)
 
     def _use(self, item: tree.Call) -> Call:
         name = item.name.lower()
@@ -401,12 +411,15 @@ class Resolver:
         inner = copy.copy(self)
         inner.scope = self.aggregated or self.scope
         found = calls.build_labelled(inner._use(item))
+        if self.is_streaming():
+            found = _with_formula_in_aggregates(found)
         if item.distinct:
             found = self._not_on_streams(found, "A distinct aggregation, other than approx_count_distinct(),")
         if item.where is None:
             return found
         condition = inner.condition(item.where)
-        return _fresh(only_where(found, condition), f"{found.label} FILTER (WHERE {condition.label})")
+        label = f"{found.label} FILTER (WHERE {condition.label})"
+        return _fresh(only_where(found, condition), label, _filtered_formula(found, condition))
 
     def _of_outer_query(self, function: Expr) -> Expr:
         """An aggregate function that uses only columns of the outer query aggregates the rows of that query."""
@@ -467,9 +480,18 @@ def reference(field: Field, spelling: str | None = None) -> Expr:
     return field.column.but(label=name, naming=Naming(name, field=field, delay_ms=field.delay_ms))
 
 
-def _fresh(expr: Expr, label: str) -> Expr:
+def _fresh(expr: Expr, label: str, formula: str) -> Expr:
     """The result of a function is no longer the column that it may be made of."""
-    return expr.but(label=label, naming=Naming())
+    return expr.but(label=label, naming=Naming(), formula=formula)
+
+
+def _with_formula_in_aggregates(expr: Expr) -> Expr:
+    """One function may be computed from several of the engine's, whose values a stream stores."""
+    return expr.rewritten(lambda part: part.but(formula=expr.formula) if isinstance(part, E.AggregateCall) else None)
+
+
+def _filtered_formula(expr: Expr, condition: Expr) -> str:
+    return formulas.of_call("where", [expr.formula, condition.formula])
 
 
 def only_where(expr: Expr, condition: Expr) -> Expr:
@@ -478,17 +500,17 @@ def only_where(expr: Expr, condition: Expr) -> Expr:
     def rule(part: Expr) -> Expr | None:
         if not isinstance(part, E.AggregateCall):
             return None
+        formula = _filtered_formula(part, condition)
         if part.function in ("first", "last"):  # An array tells a null in a chosen row from a row that was skipped.
             if part.args[1] == literal(False):
                 boxed = case(condition, call("array", T.ArrayType(part.type), part.args[0]))
                 if isinstance(part.type, D.INTERVALS):  # Sail loses what it has noted about the elements of an array.
                     boxed = case(condition, struct_of(["value"], part.args[:1]))
-                    return field_of(aggregate(str(part.function), boxed.type, boxed, literal(True)), 0)
-                return call(
-                    "get", part.type, aggregate(str(part.function), boxed.type, boxed, literal(True)), literal(0)
-                )
-        return part.with_args(
-            [arg if at and arg.is_constant else case(condition, arg) for at, arg in enumerate(part.args)]
-        )
+                chosen = aggregate(str(part.function), boxed.type, boxed, literal(True)).but(formula=formula)
+                if isinstance(part.type, D.INTERVALS):
+                    return field_of(chosen, 0)
+                return call("get", part.type, chosen, literal(0))
+        args = [arg if at and arg.is_constant else case(condition, arg) for at, arg in enumerate(part.args)]
+        return part.with_args(args).but(formula=formula)
 
     return expr.rewritten(rule)

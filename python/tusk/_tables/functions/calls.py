@@ -42,6 +42,7 @@ from tusk._tables.functions.parameters import Parameter
 from tusk._tables.functions.registry import FUNCTIONS, Call, Definition, Nullable, is_foldable
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan import expressions as E
+from tusk._tables.plan import formulas
 from tusk._tables.plan.expressions import Expr
 from tusk._tables.plan.ordering import normalized
 
@@ -63,6 +64,9 @@ _ALWAYS_IN_A_ZONE = {"current_date", "curdate", "current_time", "localtime", "lo
 _ALWAYS_IN_A_ZONE |= {"from_unixtime", "unix_timestamp", "to_unix_timestamp"}
 _SAME_IN_ALL_ZONES = {"current_timestamp", "now", "from_utc_timestamp", "to_utc_timestamp"}
 _SAME_IN_ALL_ZONES |= {f"{kind}_{unit}" for kind in ("unix", "timestamp") for unit in ("seconds", "millis", "micros")}
+# A formula leaves out a schema, which may get further fields, and a seed, which PySpark draws anew in each run.
+_WITH_SCHEMA = {"from_avro", "from_csv", "from_json"}
+_SEED_POSITIONS = {"rand": 0, "randn": 0, "random": 0, "uuid": 0, "randstr": 1, "shuffle": 1, "uniform": 2}
 
 
 def names() -> list[str]:
@@ -183,11 +187,28 @@ def _depends_on_zone(use: Call, definition: Definition, found: Expr) -> bool:
     return is_of_times and use.name not in _SAME_IN_ALL_ZONES and D.TIMESTAMP in (found.type, *use.types)
 
 
+def _formula(use: Call, given: int, found: Expr) -> str:
+    """`given` counts the arguments without the defaults."""
+    operands = [arg.formula for arg in (use.written if use.function.keywords else use.written[:given])]
+    if isinstance(found, E.Generator) and found.time_window:  # '1 minute' and '60 seconds' are the same.
+        operands[1:] = [found.array.label]
+    elif use.name in _WITH_SCHEMA:
+        del operands[1]
+    elif use.name in _SEED_POSITIONS:
+        del operands[_SEED_POSITIONS[use.name] :]
+    operands += [formulas.of_call("asc" if key.ascending else "desc", [key.expr.formula]) for key in use.order]
+    if use.function.ignore_nulls:
+        operands.append("true")
+    return formulas.of_call(use.name, operands)
+
+
 def build_labelled(use: Call) -> Expr:
     """Also gives it the label and the nullability that Spark shows. Calls in templates need neither."""
+    given = len(use.args)
     found = use.in_this_mode(build(use))
     definition = FUNCTIONS[use.name]
     if _depends_on_zone(use, definition, found):
         found = use.in_this_zone(found)
     label = (definition.label or labels.plain)(use) or found.label
-    return found.but(label=label, nullable=_is_nullable(definition.nullable, use, found), naming=E.Naming())
+    nullable = _is_nullable(definition.nullable, use, found)
+    return found.but(label=label, nullable=nullable, naming=E.Naming(), formula=_formula(use, given, found))

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple, TypeVar
 from pyspark.sql import types as T
 from pyspark.sql.types import DataType
 
+from tusk._tables.plan import formulas
 from tusk._tables.plan.data_types import BOOLEAN, DOUBLE, INT, LONG, NULL, STRING, TIMESTAMP, contains
 
 CLOCKS = ("current_timestamp", "now", "localtimestamp", "current_date", "curdate")  # Functions of Sail.
@@ -43,6 +44,7 @@ class Expr:
 
     zone = ""  # The time zone in which it was planned, if its value depends on one.
     ansi_mode = ""  # Likewise "true" or "false".
+    formula = formulas.UNKNOWN  # What the program wrote for it.
 
     def __init__(self, args: Sequence[Expr], type: DataType, nullable: bool = True, label: str = "") -> None:
         self.type = type
@@ -99,6 +101,7 @@ class Expr:
         naming: Naming | None = None,
         zone: str | None = None,
         ansi_mode: str | None = None,
+        formula: str | None = None,
     ) -> Self:
         """Returns it with another description. Sail must store the values of a new `type` like those of the old."""
         changed = self._copy()
@@ -110,6 +113,8 @@ class Expr:
             changed.zone = zone
         if ansi_mode is not None:
             changed.ansi_mode = ansi_mode
+        if formula is not None:
+            changed.formula = formula
         return changed
 
     def with_args(self: Self, args: Sequence[Expr]) -> Self:
@@ -170,6 +175,7 @@ class Literal(Expr):
 
     def __init__(self, value: Any, type: DataType, label: str) -> None:
         self.value = value
+        self.formula = repr(value) if isinstance(value, (str, bytes)) else label
         super().__init__((), type, value is None, label)
 
     def _fields(self) -> tuple:
@@ -218,6 +224,7 @@ class Variable(Expr):
 class Lambda(Expr):
     def __init__(self, parameters: Sequence[Variable], body: Expr) -> None:
         self.parameters = tuple(parameters)
+        self.formula = body.formula
         labels = ", ".join(each.label for each in [body, *parameters])
         super().__init__([body], body.type, label=f"lambdafunction({labels})")
 
@@ -385,8 +392,10 @@ class InputFileName(RowPlace):
         super().__init__((), STRING, False)
 
 
-def new_column(type: DataType, nullable: bool = True, label: str = "") -> Column:
-    return Column(next(_numbers), type, nullable, label)
+def new_column(type: DataType, nullable: bool = True, label: str = "", formula: str = "") -> Column:
+    column = Column(next(_numbers), type, nullable, label)
+    column.formula = formula or (formulas.of_column(label) if label else formulas.UNKNOWN)
+    return column
 
 
 def numbers(exprs: Iterable[Expr]) -> Needed:
@@ -395,7 +404,7 @@ def numbers(exprs: Iterable[Expr]) -> Needed:
 
 
 def column_for(expr: Expr) -> Column:
-    return new_column(expr.type, expr.nullable, expr.label)
+    return new_column(expr.type, expr.nullable, expr.label, expr.formula)
 
 
 def folds_to_constant(expr: Expr) -> bool:

@@ -32,7 +32,10 @@ class StreamingAggregate(Aggregate):
         keys: Sequence[Column],
         values: Sequence[tuple[Column, Expr]],
         event_times: Sequence[EventTime],
+        formulas: Sequence[str],
     ) -> None:
+        """The `formulas` are those of the program's keys and aggregate functions."""
+        self.formulas = formulas
         self.event_times = event_times
         super().__init__(child, keys, values)
 
