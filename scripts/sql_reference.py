@@ -135,9 +135,7 @@ def sources() -> Iterator[Path]:
 
 
 def effective_keys() -> dict[str, str]:
-    from tusk._tables.files import overwritten_inputs
-
-    defaults: dict[str, object] = {overwritten_inputs.KEY: overwritten_inputs.DEFAULT}
+    defaults: dict[str, object] = {}
     for path in sources():
         for node in ast.walk(ast.parse(path.read_text())):
             if isinstance(node, ast.Call):

@@ -1,12 +1,11 @@
 """What views, RDDs and older DataFrames see of a source that changes. The counts are those of stock Spark."""
 
+import gc
 import os
 import sqlite3
 import uuid
 
 import pytest
-
-KEY = "spark.tusk.sql.overwrittenInput"
 
 
 @pytest.fixture
@@ -136,28 +135,57 @@ def test_refreshing_a_view_of_a_database_reaches_what_is_cached_from_it(spark, o
     assert ids(cached) == [11, 12]
 
 
-@pytest.mark.parametrize("overwrite", ["saveAsTable", "insertInto"])
-def test_a_write_of_rows_that_an_overwrite_has_deleted_warns_or_fails(spark, tmp_path, name, capsys, overwrite):
-    spark.range(4).write.saveAsTable(name)
-    old = spark.table(name).where("id < 2").cache()
-    assert count(old) == 2
-    getattr(spark.table(name).where("id >= 2").write.mode("overwrite"), overwrite)(name)
-    assert count(old) == 0
-    spark.table(name).write.json(f"{tmp_path.as_uri()}/new")
-    assert "warning" not in capsys.readouterr().err
-    spark.conf.set(KEY, "fail")
-    try:
-        for write in (lambda: old.write.json(f"{tmp_path.as_uri()}/archive"), lambda: old.foreach(print)):
-            with pytest.raises(Exception, match=f"{name} was overwritten from itself"):
-                write()
-    finally:
-        spark.conf.unset(KEY)
-    old.write.json(f"{tmp_path.as_uri()}/archive")
-    (line,) = capsys.readouterr().err.splitlines()
-    assert f"{name} was overwritten from itself" in line and KEY in line
+OVERWRITES = {
+    "saveAsTable": lambda rows, name: rows.write.mode("overwrite").partitionBy("k").saveAsTable(name),
+    "insertInto": lambda rows, name: rows.write.insertInto(name, overwrite=True),
+    "checkpoint": lambda rows, name: rows.localCheckpoint().write.insertInto(name, overwrite=True),
+    "rdd": lambda rows, name: rows.rdd.map(tuple).toDF(rows.schema).write.insertInto(name, overwrite=True),
+    "partition": lambda rows, name: rows.sparkSession.sql(
+        f"INSERT OVERWRITE {name} PARTITION (k = 0) SELECT id FROM {name} WHERE id = 2"
+    ),
+}
 
 
-def test_names_and_kept_rows_are_written_without_a_warning_after_an_overwrite(spark, tmp_path, name, capsys):
+@pytest.mark.parametrize("overwrite", OVERWRITES)
+def test_older_frames_keep_their_rows_when_a_table_is_overwritten_from_itself(spark, name, overwrite):
+    spark.sql(f"CREATE TABLE {name} PARTITIONED BY (k) AS SELECT id, id % 2 k FROM range(4)")
+    table = spark.table(name)
+    table.createTempView(f"v{name}")
+    cached, unused_cache = table.where("id < 2").cache(), table.where("id < 1").cache()
+    rdd = table.rdd
+    assert count(cached) == 2
+    OVERWRITES[overwrite](table.where("id >= 2"), name)
+    assert ids(spark.table(name)) == ([1, 2, 3] if overwrite == "partition" else [2, 3])
+    spark.sql(f"INSERT OVERWRITE {name} VALUES (9, 1)")
+    assert (ids(cached), ids(unused_cache), ids(spark.table(name))) == ([0, 1], [0], [9])
+    assert ids(table) == ids(rdd) == ids(spark.table(f"v{name}")) == [0, 1, 2, 3]
+    spark.catalog.refreshTable(f"v{name}")
+    assert ids(spark.table(f"v{name}")) == [9]
+
+
+def test_a_table_that_is_read_is_not_replaced_by_one_elsewhere(spark, tmp_path, name):
+    spark.range(2).write.saveAsTable(name)
+    with pytest.raises(Exception, match="UNSUPPORTED_OVERWRITE"):
+        spark.table(name).limit(1).write.saveAsTable(name, mode="overwrite", path=tmp_path.as_uri())
+    assert ids(spark.table(name)) == [0, 1]
+
+
+def test_old_files_are_kept_only_while_a_frame_needs_them(spark, tmp_path):
+    path = (tmp_path / "out").as_uri()
+    spark.range(1).write.parquet(path)
+    first = spark.read.parquet(path)
+    spark.range(5, 6).write.parquet(path, "overwrite")
+    for _ in range(3):
+        spark.read.parquet(path).selectExpr("id + 1 id").write.parquet(path, "overwrite")
+    assert (ids(first), ids(spark.read.parquet(path))) == ([0], [8])
+    assert len(os.listdir(tmp_path)) == 3 and not list((tmp_path / "out").glob(".*"))
+    del first
+    gc.collect()
+    spark.range(1).write.parquet(path, "overwrite")
+    assert os.listdir(tmp_path) == ["out"]
+
+
+def test_names_and_kept_rows_are_written_after_an_overwrite(spark, tmp_path, name):
     spark.sql(f"CREATE TABLE {name} PARTITIONED BY (k) AS SELECT id, 1 k FROM range(2)")
     spark.sql(f"CACHE TABLE v{name} AS TABLE {name}")
     saved = spark.table(name).checkpoint()
@@ -169,13 +197,11 @@ def test_names_and_kept_rows_are_written_without_a_warning_after_an_overwrite(sp
     for _ in range(2):
         cached.drop("k").write.json(f"{tmp_path.as_uri()}/out/k=1", "overwrite")
     assert ids(spark.read.json(f"{tmp_path.as_uri()}/out")) == [0, 1]
-    assert "warning" not in capsys.readouterr().err
 
 
-def test_a_second_overwrite_that_ignores_missing_files_keeps_the_rows(spark, tmp_path, capsys):
+def test_a_second_overwrite_that_ignores_missing_files_keeps_the_rows(spark, tmp_path):
     add_file(tmp_path)
     frame = spark.read.option("ignoreMissingFiles", True).json(tmp_path.as_uri())
     for _ in range(3):
         frame.write.json(tmp_path.as_uri(), "overwrite")
     assert ids(spark.read.json(tmp_path.as_uri())) == [1]
-    assert capsys.readouterr().err.count("overwritten from itself") == 1

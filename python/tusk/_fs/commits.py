@@ -24,6 +24,8 @@ from tusk._fs.staging import below
 UNNUMBERED = "part-xxxxx-"
 _LONGEST_NAME = 255
 _HEARTBEAT_SECONDS = 1
+# It takes where a deleted file is now and where it was, and may move the file away before it is gone.
+Rescue = Callable[[str, str], None]
 
 
 class Definition(NamedTuple):
@@ -44,6 +46,7 @@ class Change:
     new_folders: Sequence[str] = ()
     definition: Definition | None = None
     check: Callable[[], None] | None = None  # It is called while other writers are locked out, and may raise.
+    rescue: Rescue | None = None  # S3 moves no files, and does not call it.
 
 
 def already_exists(uri: str) -> Exception:
@@ -84,6 +87,10 @@ def decide_after(definition: Definition, decide_rows: Callable[[], None]) -> Non
         else:
             fs.delete(definition.uri)
         raise
+
+
+def _report_left(uri: str, failure: OSError) -> None:
+    print(f"warning: what was overwritten is left in {fs.shown(uri)}: {failure}", file=sys.stderr)
 
 
 def settle(target: str) -> None:
@@ -183,8 +190,11 @@ class Write:
             self._lock()
             if self._change.check:
                 self._change.check()
-            self._exchange(files)
+            old_files = self._exchange(files)
+            rescue = self._rescue() if old_files else None
             self._decide(holds_definition)
+            if rescue:
+                self._rescue_all(rescue, old_files)
         finally:
             # The outcome is settled, and readers see it whether or not this succeeds.
             with contextlib.suppress(OSError):
@@ -215,6 +225,7 @@ class Write:
             raise already_exists(self._target)
         if found.is_folder and not self._replaces_whole:
             return False
+        rescue = self._rescue()
         aside = below(fs.parent(self._target), f".replaced-{uuid.uuid4().hex}")
         decide(self._target, aside)
         try:
@@ -223,10 +234,27 @@ class Write:
             fs.rename(aside, self._target)
             raise
         try:
+            if rescue:
+                rescue(aside, self._target)
             fs.delete(aside)
         except OSError as failure:
-            print(f"warning: what was overwritten is left in {fs.shown(aside)}: {failure}", file=sys.stderr)
+            _report_left(aside, failure)
         return True
+
+    def _rescue(self) -> Rescue | None:
+        return self._change.rescue
+
+    def _rescue_all(self, rescue: Rescue, old_files: dict[str, str]) -> None:
+        """The commit has taken effect, so it must not fail any more."""
+        try:
+            for name, flat in old_files.items():
+                self._heartbeat()
+                rescue(f"{self._work}/old/{flat}", below(self._target, name))
+        except OSError as failure:
+            left = below(self._target, f".replaced-{uuid.uuid4().hex}")
+            with contextlib.suppress(OSError):
+                fs.rename(f"{self._work}/old", left)
+                _report_left(left, failure)
 
     def _take_definition(self) -> bool:
         """Lets one rename both publish the definition and decide the commit, if they are in one file system."""
@@ -275,8 +303,11 @@ class Write:
         self._heartbeat()
         return fs.status(below(self._target, name)) is not None
 
-    def _exchange(self, files: list[str]) -> None:
-        """Old files move one by one, because that needs the same rights as deleting them does."""
+    def _exchange(self, files: list[str]) -> dict[str, str]:
+        """Old files move one by one, because that needs the same rights as deleting them does.
+
+        Returns the names that they have in the work folder.
+        """
         paths = [*files, *(f"{folder}/" for folder in self._change.new_folders)]
         doomed = deletions.doomed(self._target, self._change.deletion, paths, self._settled_children)
         folders = [name for name in sorted(partition_names.folders_above(paths)) if not self._exists(name)]
@@ -298,6 +329,7 @@ class Write:
         for name in files:
             self._heartbeat()
             fs.rename(f"{self._work}/files/{name}", below(self._target, name))
+        return {name: aside[name] for name in doomed.files}
 
     def _decide(self, holds_definition: bool) -> None:
         token = f"{self._work}/{UNDECIDED}"

@@ -15,7 +15,7 @@ from tusk._client.client_modules import in_tasks
 from tusk._driver.lineage import Copy
 from tusk._fs import file_systems
 from tusk._tables.analysis.frames import Frame
-from tusk._tables.files import overwritten_inputs
+from tusk._tables.files import kept_files
 from tusk._tables.files.host import Host
 from tusk._tables.files.scans import Files, files_in
 from tusk._tables.files.writes import write_files
@@ -54,6 +54,8 @@ class _RddFiles(Files):
         self._copy = Copy()
         self._is_copy_read = bool(uris)
         super().__init__(session, format, uris, options, schema)
+        ancestors = [node for node, _, _ in rdd._node().ancestry()]
+        kept_files.note_origins(self, frozenset().union(*map(kept_files.origins_of, ancestors)))
 
     def _store(self, folder: str) -> None:
         raise NotImplementedError
@@ -193,7 +195,6 @@ def write_partitions(session: Host, frame: Frame, format: Format, folder: str) -
 
 
 def _copy_rows(session: Host, frame: Frame) -> Copy:
-    overwritten_inputs.check(frame.node, session.settings)
     copy = Copy()
     parquet = format_of("parquet", {}, dict(session.settings))
     copy.groups = write_partitions(session, frame, parquet, session.scratch.new_folder(copy))
@@ -273,6 +274,7 @@ def rdd_of(session: Host, frame: Frame) -> RDD:
         read = in_tasks(context, functools.partial(read_rows, frame.schema))
         node = context.parallelize(copy.groups, len(copy.groups)).flatMap(read)._node()
         node._needed.append(copy)
+        kept_files.note_origins(node, kept_files.origins_in(frame.node))
         return node
 
     return RDD(context, make_node)

@@ -5,7 +5,6 @@ from __future__ import annotations
 import contextlib
 import copy
 import threading
-import time
 import weakref
 from typing import Any, Protocol
 
@@ -15,6 +14,7 @@ from pyspark.sql import types as T
 from tusk._driver import settings as keys
 from tusk._fs import file_systems
 from tusk._tables.analysis.frames import Frame
+from tusk._tables.files import kept_files
 from tusk._tables.files.host import Host
 from tusk._tables.files.scans import Files, files_in
 from tusk._tables.files.writes import write_files
@@ -47,7 +47,6 @@ class Cache:
         self._source: Source | None = None
         self._filling = False
         self.size = 0
-        self.filled_ns = 0
 
     def invalidate(self) -> None:
         self.stored = self._source = None
@@ -78,7 +77,7 @@ class Cache:
         source = source or self._in_files(node, columns, schema)
         places = (new_column(kind, False) for kind in (LONG, INT, STRING))
         self.size = source.size()
-        self.filled_ns = time.monotonic_ns()
+        kept_files.note_origins(source, kept_files.origins_in(node))
         self._source = source
         self.stored = nodes.Compute(nodes.Scan(source, columns, *places), [], node.layout)
 
@@ -128,6 +127,10 @@ _of_all_sessions: weakref.WeakSet[Caches] = weakref.WeakSet()
 
 def _all_caches() -> list[Cache]:
     return [cache for caches in _of_all_sessions for cache in caches._all]
+
+
+def cached_sources() -> set[Files]:
+    return {source for cache in _all_caches() for source in files_in(cache.frame.node)}
 
 
 class Caches:
@@ -190,15 +193,14 @@ class Caches:
         """What any session has cached from a folder that has changed is computed again at its next use."""
         for cache in _all_caches():
             for source in files_in(cache.frame.node):
-                if source.is_within(uri):
+                if source.is_within(uri) and not source.is_frozen:
                     source.invalidate()
                     cache.invalidate()
 
     def refresh_inputs(self, frame: Frame) -> None:
         """Lists a view's files again. What is cached from them, or from the view, is computed again."""
         for source in files_in(frame.node):
-            source.invalidate()
-            source.made_ns = time.monotonic_ns()
+            source.thaw()
             for uri in source.uris:
                 self.refresh(uri)
         for cache in _all_caches():

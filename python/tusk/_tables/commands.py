@@ -14,7 +14,7 @@ from tusk._tables import connectors
 from tusk._tables.catalog import saving
 from tusk._tables.catalog.assignments import Assignment
 from tusk._tables.catalog.store import as_statement_failure
-from tusk._tables.files import overwritten_inputs, writes
+from tusk._tables.files import writes
 from tusk._tables.plan import data_types as D
 from tusk._tables.relations import RelationPlanner
 from tusk._tables.session import Session
@@ -95,7 +95,6 @@ class _Writer:
             session.executor.discard(self._frame.node, self._frame.columns)
             return
         if connector := connectors.find(format):
-            overwritten_inputs.check(self._frame.node, session.settings)
             connector.write(session, self._frame, self._options, self._mode)
             return
         if not self._path:

@@ -24,11 +24,11 @@ from tusk._tables.analysis.frames import Frame
 from tusk._tables.analysis.queries import QueryPlanner, limited
 from tusk._tables.analysis.resolver import Resolver
 from tusk._tables.analysis.scope import Scope
-from tusk._tables.caches import Cache, Caches
+from tusk._tables.caches import Cache, Caches, cached_sources
 from tusk._tables.catalog.assignments import Assignment
 from tusk._tables.catalog.catalog import Catalog
 from tusk._tables.executor import Executor
-from tusk._tables.files import writes
+from tusk._tables.files import kept_files, writes
 from tusk._tables.files.scans import Files
 from tusk._tables.files.scratch import Scratch
 from tusk._tables.formats.binary_texts import binary_style
@@ -182,9 +182,9 @@ class Session:
         schema: T.StructType | None,
         locate: Callable[[], str] | None = None,
     ) -> Frame:
-        return Frame.of(
-            Files(self, format, uris, {key.lower(): value for key, value in options.items()}, schema, locate)
-        )
+        source = Files(self, format, uris, {key.lower(): value for key, value in options.items()}, schema, locate)
+        kept_files.add_reader(source)
+        return Frame.of(source)
 
     def write(
         self,
@@ -203,7 +203,7 @@ class Session:
             keys, order = ([self.resolver.within(frame).resolve(tree.name(name)) for name in each] for each in names)
             frame = P.repartition(self.resolver, frame, count, keys)
             frame = P.sort(self.resolver, frame, [*map(SortKey, order)], whole=False) if order else frame
-        files = writes.write(self, self.resolver, frame, format, uri, options, change, partition_by)
+        files = writes.write(self, self.resolver, frame, format, uri, options, change, partition_by, cached_sources)
         self.caches.refresh(uri)
         return files
 

@@ -24,7 +24,7 @@ from tusk._tables.analysis.resolver import Resolver
 from tusk._tables.catalog import linked_partitions, managed_folders
 from tusk._tables.catalog.assignments import COPIED_CHAR
 from tusk._tables.catalog.store import Database, Store, Table, as_statement_failure, check_name
-from tusk._tables.files import listing, overwritten_inputs
+from tusk._tables.files import listing
 from tusk._tables.files.scans import Files, files_in
 from tusk._tables.functions.draws import FRESH_SEEDS
 from tusk._tables.plan import data_types as D
@@ -67,6 +67,10 @@ def with_first_columns(frame: Frame, names: list[str], view: Parts) -> Frame:
         text = f"The columns below the view {quoted(*view)} have changed. Create it again."
         raise analysis_error("INCOMPATIBLE_VIEW_SCHEMA_CHANGE", text)
     return frame.showing(frame.fields[frame.names.index(name)] for name in names)
+
+
+def _keeps_old_rows(frame: Frame) -> bool:
+    return any(source.is_frozen for source in files_in(frame.node))
 
 
 def _with_declared_types(frame: Frame, schema: StructType) -> Frame:
@@ -306,7 +310,7 @@ class Catalog:
                 with self.session.settings.of_view(view.settings):
                     frame = view.frame = view.plan(self.session)
                 view.has_fresh_seeds = FRESH_SEEDS.count > seeds_before
-                if old and overwritten_inputs.any_in(old.node):
+                if old and _keeps_old_rows(old):
                     self.session.caches.move(old, frame)
             view.used = list(dict(view.used).items())
             assert frame is not None
@@ -316,8 +320,8 @@ class Catalog:
 
     def _is_outdated(self, view: View, frame: Frame) -> bool:
         """As in Spark, a view of a path sees the files that are there now, unless it or one around it is cached."""
-        if (view.is_table or view.paths) and overwritten_inputs.any_in(frame.node):
-            return True  # A new frame tells later DataFrames from those that have lost their rows.
+        if (view.is_table or view.paths) and _keeps_old_rows(frame):
+            return True
         is_cached = any(each.frame and self.session.caches.level(each.frame) for each in self._open_views)
         if not is_cached and any(source.has_other_files() for source in view.paths):
             return True

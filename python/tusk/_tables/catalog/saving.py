@@ -20,7 +20,7 @@ from tusk._tables.catalog import linked_partitions, managed_folders
 from tusk._tables.catalog.assignments import COPIED_CHAR, Assignment
 from tusk._tables.catalog.catalog import Catalog, already_exists
 from tusk._tables.catalog.store import Table
-from tusk._tables.files import listing
+from tusk._tables.files import kept_files, listing
 from tusk._tables.plan.data_types import DECLARED_TYPE, STRING
 
 
@@ -96,6 +96,9 @@ def _create_filled(catalog: Catalog, table: Table, rows: Frame, old: Table | Non
     if obsolete != folder:
         if folder.startswith(f"{obsolete}/"):
             raise analysis_error("", f"{folder} is inside the table that it is to replace. Drop that table first.")
+        if kept_files.has_rows_of(rows.node, obsolete):
+            text = f"{quoted(*table.parts)} cannot move to another folder while it is read. Write a new table."
+            raise analysis_error("UNSUPPORTED_OVERWRITE.TABLE", text)
         managed_folders.check_deletable(obsolete)
     deletion = _replaced(catalog, table, old) if replaces else None
 

@@ -80,7 +80,8 @@ def _beside_blocks(reads: Sequence[Callable[[], Any]], runs: Sequence[Run], on_w
 class Files(Source):
     """The files are those that were there when the program called `read`, except those of a table.
 
-    Those are listed for each query, in the folder that `locate` returns.
+    Those are listed for each query, in the folder that `locate` returns. A source that has kept its files through an
+    overwrite is frozen, and lists nothing.
     """
 
     data_schema: T.StructType
@@ -100,8 +101,7 @@ class Files(Source):
         self.uris = list(uris)
         self._locate = locate
         self._is_outdated = False
-        self.made_ns = time.monotonic_ns()
-        self.has_warned = False  # Of an overwrite since then.
+        self._keepers: list[object] = []  # While they live, the old files that it reads are kept.
         self._options = s3_access.take_options(uris, options)
         if "basepath" in options:
             self._options["basepath"] = session.uri(options["basepath"])
@@ -142,7 +142,34 @@ class Files(Source):
         self.depends_on_columns = self.format.depends_on_columns(self.data_schema)
 
     def identity(self) -> object:
-        return self.uris, type(self.format), sorted(self._options.items()), self.schema
+        paths = [file.entry.uri for file in self.files] if self.is_frozen else self.uris
+        return paths, type(self.format), sorted(self._options.items()), self.schema
+
+    @property
+    def is_table(self) -> bool:
+        return self._locate is not None
+
+    @property
+    def is_frozen(self) -> bool:
+        return bool(self._keepers)
+
+    def is_usable(self) -> bool:
+        return not self._session.context._link.ended
+
+    def paths(self) -> set[str]:
+        """Returns those that it was given, and the folders of its files."""
+        return {*self.uris, *(file.entry.uri.rpartition("/")[0] for file in self.files)}
+
+    def freeze(self, moved: Mapping[str, str], keeper: object) -> None:
+        """`moved` has the new URIs of the files that an overwrite has deleted."""
+        if any(file.entry.uri in moved for file in self.files):
+            self._take([File(entry._replace(uri=moved.get(entry.uri, entry.uri)), row) for entry, row in self.files])
+            self._keepers.append(keeper)
+
+    def thaw(self) -> None:
+        """The next query lists the files again, even if it was frozen."""
+        self._keepers = []
+        self.invalidate()
 
     def _take(self, files: Sequence[File]) -> None:
         if files != getattr(self, "files", None):
@@ -274,6 +301,8 @@ class Files(Source):
 
     def prepare(self, session: Host) -> None:
         self._follow_zone(session.settings["spark.sql.session.timeZone"])
+        if self.is_frozen:
+            return
         if self._locate:
             self.uris = [self._locate()]
             self._take(self._listed(must_exist=self._had_folder).files)
@@ -386,13 +415,9 @@ class Files(Source):
         return True
 
 
-def files_in(root: nodes.Node, unless_cached_before_ns: int = 0) -> list[Files]:
+def files_in(root: nodes.Node) -> list[Files]:
     """Returns the sources of a plan that are files."""
-
-    def is_read(node: nodes.Node) -> bool:
-        return not any(cache.stored and cache.filled_ns < unless_cached_before_ns for cache in node.caches)
-
-    scans = [node for node in nodes.all_nodes(root, is_read) if isinstance(node, nodes.Scan) and is_read(node)]
+    scans = [node for node in nodes.all_nodes(root) if isinstance(node, nodes.Scan)]
     return [scan.source for scan in scans if isinstance(scan.source, Files)]
 
 

@@ -32,11 +32,12 @@ class Scratch:
     def __init__(self, uri: str) -> None:
         self.uri, self._used = uri, False
         self._unused: list[str] = []
+        self._adopted: set[str] = set()
         self._kept: dict[bytes, str] = {}  # URIs by the digests of their contents.
 
     def new_folder(self, owner: object) -> str:
         """The folder is not made yet. It is deleted some time after its owner."""
-        self._delete_unused()
+        self.delete_unused()
         self._used = True
         uri = f"{self.uri}/{uuid.uuid4().hex}"
         file_systems.make_folders(self.uri)
@@ -44,7 +45,12 @@ class Scratch:
         weakref.finalize(owner, self._unused.append, uri)
         return uri
 
-    def _delete_unused(self) -> None:
+    def adopt(self, uri: str, owner: object) -> None:
+        """Deletes a folder elsewhere some time after its owner, or at the end."""
+        self._adopted.add(uri)
+        weakref.finalize(owner, self._unused.append, uri)
+
+    def delete_unused(self) -> None:
         """Parallel fits call this at the same time, so a list that had an entry may be empty a moment later."""
         while True:
             try:
@@ -52,6 +58,7 @@ class Scratch:
             except IndexError:
                 return
             file_systems.delete(uri)
+            self._adopted.discard(uri)
 
     def remove_abandoned(self) -> None:
         """A session leaves its folder beside ours if its machine fails, or if it ends while the NameNode is down."""
@@ -77,6 +84,6 @@ class Scratch:
         return self._kept[digest]
 
     def remove(self) -> None:
-        if self._used:
+        for uri in [*self._adopted, self.uri] if self._used else list(self._adopted):
             with contextlib.suppress(OSError):
-                file_systems.delete(self.uri)
+                file_systems.delete(uri)

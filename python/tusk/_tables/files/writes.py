@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator, Mapping, Sequence
+import dataclasses
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
 from pyspark.sql import types as T
 
@@ -17,9 +18,9 @@ from tusk._tables.analysis import projections as P
 from tusk._tables.analysis.columns import columns_of
 from tusk._tables.analysis.frames import Field, Frame
 from tusk._tables.analysis.resolver import Resolver
-from tusk._tables.files import overwritten_inputs
 from tusk._tables.files.host import Host
-from tusk._tables.files.scans import check_names, files_in
+from tusk._tables.files.kept_files import KeptFiles
+from tusk._tables.files.scans import Files, check_names, files_in
 from tusk._tables.files.writing import PartitionWriter, as_write_failure, write_empty
 from tusk._tables.formats import format_of
 from tusk._tables.formats.base import Format
@@ -177,19 +178,19 @@ def write(
     options: Mapping[str, str],
     change: Change,
     partition_by: Sequence[str],
+    cached: Callable[[], Collection[Files]],
 ) -> list[str]:
-    """Returns the names of the new files, relative to `uri`."""
+    """Returns the names of the new files, relative to `uri`. `cached` gives the sources that caches read."""
     output = FileOutput(session, resolver, frame, format, options, partition_by)
-    overwritten_inputs.check(frame.node, session.settings)
-    inputs = [] if change.deletion == Deletion() else files_in(frame.node)
-    for source in inputs:
+    deletes = change.deletion != Deletion()
+    for source in files_in(frame.node) if deletes else ():
         if source.reads(uri):
             source.follow_overwrite()
-    with staged(session, uri, change) as pending:
+    # A statement of `hive` leaves no DataFrame behind.
+    kept = KeptFiles(session, frame.node, uri, cached) if deletes and not session.settings.is_hive else None
+    with staged(session, uri, dataclasses.replace(change, rescue=kept.rescue if kept else None)) as pending:
         files = output.stage(pending.staging, uri)
-        if file_systems.is_s3(uri) and change.deletion == Deletion():  # Any other commit checks this itself.
+        if file_systems.is_s3(uri) and not deletes:  # Any other commit checks this itself.
             stream_logs.check_none_below(uri, folders_above(files))
-        names = pending.commit(files, marks_success=not session.settings.is_hive)
-    if any(source.reads(uri) for source in inputs):
-        overwritten_inputs.note_overwrite(uri)
-    return names
+        with kept.around_commit(change.deletion, files) if kept else contextlib.nullcontext():
+            return pending.commit(files, marks_success=not session.settings.is_hive)

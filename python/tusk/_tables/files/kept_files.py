@@ -1,0 +1,147 @@
+"""Keeps the files that an overwrite deletes, for as long as an older DataFrame needs their rows.
+
+If the new rows come from the overwritten folder, all older DataFrames keep theirs. Otherwise those of tables and the
+cached ones get the new rows, as in Spark, and the others keep theirs, where Spark's would fail.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import gc
+import threading
+import weakref
+from collections.abc import Callable, Collection, Iterator, Sequence
+
+from pyspark.errors import PySparkException
+
+from tusk._fs import deletions, overlap, staging
+from tusk._fs import file_systems as fs
+from tusk._tables.files.host import Host
+from tusk._tables.files.scans import Files
+from tusk._tables.plan import nodes
+from tusk.errors import SparkException
+
+_lock = threading.Lock()
+_readers: weakref.WeakSet[Files] = weakref.WeakSet()  # Of all sessions.
+_origins: weakref.WeakKeyDictionary[object, frozenset[str]] = weakref.WeakKeyDictionary()
+
+
+def add_reader(source: Files) -> None:
+    with _lock:
+        _readers.add(source)
+
+
+def origins_in(root: nodes.Node) -> frozenset[str]:
+    """Returns the paths from which a plan has its rows, also by way of checkpoints and RDDs."""
+    sources = [node.source for node in nodes.all_nodes(root) if isinstance(node, nodes.Scan)]
+    read = [source.paths() for source in sources if isinstance(source, Files)]
+    return frozenset().union(*read, *map(origins_of, sources))
+
+
+def origins_of(copy: object) -> frozenset[str]:
+    return _origins.get(copy, frozenset())
+
+
+def note_origins(copy: object, origins: frozenset[str]) -> None:
+    """Takes a source or an RDD's node whose rows were read from these paths."""
+    _origins[copy] = origins
+
+
+def has_rows_of(root: nodes.Node, uri: str) -> bool:
+    return any(f"{origin}/".startswith(f"{uri}/") for origin in origins_in(root))
+
+
+class KeptFiles:
+    """Serves one overwrite, whose rows are those of `root`. `cached` gives the sources that caches read."""
+
+    def __init__(self, session: Host, root: nodes.Node, uri: str, cached: Callable[[], Collection[Files]]) -> None:
+        self._session = session
+        self._uri = uri
+        self._cached = cached
+        self._is_from_itself = has_rows_of(root, uri)
+        self._sources: list[Files] = []
+        self._wanted: dict[str, fs.Entry] = {}
+        self._moved: dict[str, str] = {}
+        self._folder = ""
+
+    def _older_sources(self) -> list[Files]:
+        with _lock:
+            readers = list(_readers)
+        readers = [source for source in readers if source.is_usable() and source.reads(self._uri)]
+        if self._is_from_itself:
+            return readers
+        if fs.is_s3(self._uri):  # Keeping means copying there, which would slow an ordinary overwrite.
+            return []
+        cached = self._cached()
+
+        def follows(source: Files) -> bool:
+            return source.is_table or (source in cached and source.is_within(self._uri))
+
+        return [source for source in readers if source.is_frozen or not follows(source)]
+
+    @contextlib.contextmanager
+    def around_commit(self, deletion: deletions.Deletion, new_files: Sequence[str]) -> Iterator[None]:
+        """The commit must call `rescue`."""
+        try:
+            self._prepare(deletion, new_files)
+            yield
+        finally:
+            self._finish()
+
+    def _prepare(self, deletion: deletions.Deletion, new_files: Sequence[str]) -> None:
+        if self._older_sources():
+            gc.collect()  # Plans have cycles, and one that nothing can reach needs no files.
+        self._session.scratch.delete_unused()
+        for source in self._older_sources():
+            with contextlib.suppress(PySparkException, SparkException):  # It has lost its table or its files already.
+                source.prepare(self._session)
+                self._sources.append(source)
+        entries = (file.entry for source in self._sources for file in source.files)
+        self._wanted = {entry.uri: entry for entry in entries if f"{entry.uri}/".startswith(f"{self._uri}/")}
+        target = fs.status(self._uri) if self._wanted else None
+        if not target:
+            return
+        if fs.is_s3(self._uri):
+            self._copy(deletions.doomed(self._uri, deletion, new_files, fs.children).files)
+        else:
+            self._make_folder(target)
+
+    def _make_folder(self, target: fs.Entry) -> None:
+        """Beside the target it does not disturb other programs. It can lie there only if files can move there."""
+        name = staging.new_name()
+        beside = staging.below(fs.parent(self._uri), name)
+        self._folder = staging.below(self._uri, name) if target.is_folder else beside
+        fs.make_folders(self._folder)
+        fs.set_permission(self._folder, 0o700)
+        with contextlib.suppress(OSError):
+            fs.rename(self._folder, beside)
+            self._folder = beside
+        self._session.executor.server().remove_at_end(self._folder)
+
+    def _place_for(self, uri: str, number: int) -> str:
+        """Formats go by the ending of a file's name."""
+        return f"{self._folder}/{number}-{uri.rpartition('/')[2][-200:]}"
+
+    def _copy(self, doomed: Sequence[str]) -> None:
+        self._folder = staging.below(self._uri, staging.new_name())
+        uris = [uri for name in doomed if (uri := staging.below(self._uri, name)) in self._wanted]
+        places = {uri: self._place_for(uri, number) for number, uri in enumerate(uris)}
+        overlap.for_each(lambda uri: fs.copy(self._wanted[uri], places[uri]), uris)
+        self._moved = places
+
+    def rescue(self, current: str, former: str) -> None:
+        if self._folder and former in self._wanted:
+            place = self._place_for(former, len(self._moved))
+            fs.rename(current, place)
+            self._moved[former] = place
+
+    def _finish(self) -> None:
+        if self._moved:
+            self._session.scratch.adopt(self._folder, self)
+            for source in self._sources:
+                source.freeze(self._moved, self)
+        elif self._folder:
+            with contextlib.suppress(OSError):
+                fs.delete(self._folder)
+        self._sources = []  # They keep this object, and must not keep each other.
+        self._wanted = {}
