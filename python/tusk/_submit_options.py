@@ -12,6 +12,7 @@ from typing import Any, NoReturn
 
 from tusk import _java_libraries
 from tusk._installation import home
+from tusk._java import system_properties
 from tusk._properties import read_properties
 from tusk.conf import ARCHIVES, FILES, PY_FILES, WITHOUT_DEFAULTS_FILE, SparkConf
 from tusk.errors import needs_spark
@@ -34,7 +35,7 @@ _KEYS = [
     ("--driver-cores", "N", "spark.driver.cores", "the same"),
     ("--queue", "NAME", "spark.yarn.queue", "YARN's queue"),
     ("--total-executor-cores", "N", "spark.cores.max", "no effect, as with Spark on YARN"),
-    ("--driver-java-options", "OPTIONS", "spark.driver.extraJavaOptions", "only its -Dspark.KEY=VALUE have an effect"),
+    ("--driver-java-options", "OPTIONS", "spark.driver.extraJavaOptions", "-Duser.timezone=ZONE and -Dspark.KEY=VALUE"),
     ("--driver-library-path", "PATH", "spark.driver.extraLibraryPath", "no effect, since there is no JVM"),
     ("--repositories", "URLS", "spark.jars.repositories", "the same"),
     ("--exclude-packages", "NAMES", "spark.jars.excludes", "the same"),
@@ -129,9 +130,9 @@ class Parser(argparse.ArgumentParser):
             if "=" not in assignment:
                 self.error(f"Spark config without '=': {assignment}")
             conf.set(*assignment.split("=", 1))
-        for word in conf.get("spark.driver.extraJavaOptions", "").split():
-            if word.startswith("-Dspark.") and "=" in word:
-                conf.setIfMissing(*word.removeprefix("-D").split("=", 1))
+        for name, value in system_properties.of_options(conf._values).items():
+            if name.startswith("spark."):
+                conf.setIfMissing(name, value)
         if conf.get("tusk.job.mode", "disk") not in ("disk", "memory"):
             self.error(f"--mode is disk or memory, not {conf.get('tusk.job.mode')}")
         if conf.get(DEPLOY_MODE, "client") not in ("client", "cluster"):

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import json
 import os
-import re
 from collections.abc import Iterable
 from typing import Any
 
 from tusk._installation import configuration_folder
+from tusk._java import system_properties
 from tusk._properties import read_properties
+from tusk._redaction import redacted_value
 
 FILES, PY_FILES, ARCHIVES = "spark.files", "spark.submit.pyFiles", "spark.archives"
 # --properties-file sets this key, since that file takes the place of spark-defaults.conf.
@@ -18,11 +19,6 @@ WITHOUT_DEFAULTS_FILE = "spark.submit.skipDefaultsFile"
 # `tusk submit` and `tusk pyspark` hand their options on in the first variable, and the Jupyter kernel in the second.
 # Both hold a JSON object.
 SUBMITTED, KERNEL_DEFAULTS = "TUSK_SPARK_CONF", "TUSK_KERNEL_CONF"
-
-SECRET_NAME = re.compile(r"secret|password|token|access[._]?key|encryption\.key", re.IGNORECASE)
-
-# SparkContext.setSystemProperty sets these; they are defaults of every later SparkConf.
-system_properties: dict[str, str] = {}
 
 
 def _defaults_file() -> dict[str, str]:
@@ -42,7 +38,9 @@ def _defaults() -> dict[str, str]:
 
         values.update(parse_submit_args(arguments))
     values.update(json.loads(os.environ.get(SUBMITTED, "{}")))
-    return values if WITHOUT_DEFAULTS_FILE in values else {**_defaults_file(), **values}
+    values = values if WITHOUT_DEFAULTS_FILE in values else {**_defaults_file(), **values}
+    of_java = system_properties.of_driver(values)
+    return {**{name: value for name, value in of_java.items() if name.startswith("spark.")}, **values}
 
 
 class SparkConf:
@@ -50,7 +48,7 @@ class SparkConf:
         self._values: dict[str, str] = {}
         if loadDefaults:
             self._values.update(_defaults())
-            self.setAll(item for item in system_properties.items() if item[0].startswith("spark."))
+            self.setAll(item for item in system_properties.SET_BY_PROGRAM.items() if item[0].startswith("spark."))
 
     def set(self, key: str, value: Any) -> SparkConf:
         self._values[key] = str(value)
@@ -95,7 +93,7 @@ class SparkConf:
 
     def _redacted(self) -> SparkConf:
         """Returns a copy that can be printed, without the values of keys that name a secret."""
-        pairs = ((key, "*********(redacted)" if SECRET_NAME.search(key) else value) for key, value in self.getAll())
+        pairs = ((key, redacted_value(self._values, key, value)) for key, value in self.getAll())
         return SparkConf(loadDefaults=False).setAll(pairs)
 
     def _below(self, prefix: str) -> dict[str, str]:

@@ -12,7 +12,7 @@ import weakref
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any, ClassVar, NoReturn
 
-from tusk._driver import default_file_system, masters, settings
+from tusk._driver import default_file_system, masters, protections, settings
 from tusk._driver.hadoop_configuration import HadoopConfiguration
 from tusk._driver.java_idioms import LOG_LEVELS, JavaContext, JavaName
 from tusk._driver.jobs import DESCRIPTION, GROUP, TAGS, Jobs
@@ -21,13 +21,14 @@ from tusk._driver.process import DriverProcess
 from tusk._driver.shipping import AddedFiles
 from tusk._driver.sources import Sources
 from tusk._installation import SHIM
+from tusk._java import system_properties
 from tusk._rdd.core import Core
 from tusk._rdd.transformations import union_of
 from tusk._requirements import uses_private_numpy
 from tusk._worker.task import JobSettings, Task
 from tusk.accumulators import Accumulator, AccumulatorParam, new_accumulator
 from tusk.broadcast import Broadcast
-from tusk.conf import SparkConf, system_properties
+from tusk.conf import SparkConf
 from tusk.errors import PySparkRuntimeError, needs_spark
 from tusk.files import SparkFiles
 from tusk.rdd import RDD
@@ -90,6 +91,9 @@ class SparkContext(Sources):
         conf.setAll(item for item in given.items() if item[1]).setExecutorEnv(pairs=list((environment or {}).items()))
         conf.setIfMissing("spark.app.name", "pyspark-shell")
         masters.choose(conf)
+        protections.check(conf._values)
+        if user := system_properties.of_driver(conf._values).get("HADOOP_USER_NAME"):
+            os.environ.setdefault("HADOOP_USER_NAME", user)  # As in Hadoop, the variable goes before the property.
         self.master, self.appName, self.sparkHome = (conf.get(key) for key in given)
         self.environment = conf._below("spark.executorEnv.")
         self.startTime = int(time.time() * 1000)
@@ -233,11 +237,11 @@ class SparkContext(Sources):
     @classmethod
     def setSystemProperty(cls, key: str, value: str) -> None:
         """Sets a default for contexts that are made later."""
-        system_properties[key] = value
+        system_properties.SET_BY_PROGRAM[key] = value
 
     @classmethod
     def getSystemProperty(cls, key: str) -> str | None:
-        return system_properties.get(key)
+        return system_properties.SET_BY_PROGRAM.get(key)
 
     def setLogLevel(self, logLevel: str) -> None:
         """With "INFO" each job says what it has shuffled, spilled and found in the cache."""

@@ -85,7 +85,7 @@ class RuntimeConfig(SparkConf):
         given = defaultValue if default is _NOT_GIVEN else default
         if given is not _NOT_GIVEN or key in self._values:
             return self._values.get(key, given)
-        if (value := default_of(key)) is not None:
+        if (value := default_of(key, self._values)) is not None:
             return value
         from tusk._tables.sparks_keys import RUNTIME, STATIC
 
@@ -105,7 +105,11 @@ class RuntimeConfig(SparkConf):
         if value is None:
             self.unset(key)
             return self
-        return super().set(key, _as_text(value))
+        text = _as_text(value)
+        context = SparkContext._active_spark_context
+        if context and not key.startswith("spark.sql.") and text != self._values.get(key):
+            context._hadoop.check_late(key.removeprefix("spark.hadoop."), text)
+        return super().set(key, text)
 
     def __repr__(self) -> str:
         return ""  # `set` returns this object, where PySpark's returns None, and a prompt shall show nothing for it.
@@ -167,7 +171,7 @@ class SparkSession:
         if self._original:
             return self._original.conf
         conf = RuntimeConfig(loadDefaults=False)
-        conf.setAll(self.sparkContext.getConf().getAll())
+        conf._values.update(self.sparkContext.getConf().getAll())
         return conf
 
     @property

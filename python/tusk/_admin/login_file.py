@@ -14,7 +14,7 @@ from pathlib import Path
 from tusk._admin import files, site_files, terminal
 from tusk._admin.cluster import Cluster
 from tusk._driver import python_version
-from tusk.conf import SECRET_NAME
+from tusk._redaction import SECRET_NAME
 
 _FORMAT = "tusk-login-1"
 # These name files, accounts or addresses of the daemons' machines.

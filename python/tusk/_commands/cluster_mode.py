@@ -10,11 +10,12 @@ import subprocess
 import tempfile
 
 from tusk._commands import program
-from tusk._driver import masters, settings
+from tusk._driver import masters, protections, settings
 from tusk._driver.shipping import listed, pack_folder, source_and_name, warn_of_same_name
 from tusk._installation import configuration_folder, home, reachable_cluster
+from tusk._redaction import is_secret
 from tusk._requirements import HOME_VARIABLE, NODE_HOME_VARIABLE, variables_for_workers
-from tusk.conf import ARCHIVES, FILES, PY_FILES, SECRET_NAME, SparkConf
+from tusk.conf import ARCHIVES, FILES, PY_FILES, SparkConf
 
 _LAUNCH = ".tusk-launch.json"
 _DEBIANS_HOME = "/usr/lib/tusk"
@@ -31,6 +32,7 @@ def submit(conf: SparkConf, path: str, arguments: list[str]) -> int:
     masters.choose(conf.setIfMissing("spark.master", "yarn"))
     if conf.get("spark.master") != "yarn":
         raise ValueError(f"Cluster deploy mode is not compatible with master \"{conf.get('spark.master')}\"")
+    protections.check(conf._values)
     memory = settings.size(conf, "spark.driver.memory", "1g")
     # A result lies in the container as bytes in both processes, and then as objects.
     conf.setIfMissing("spark.driver.maxResultSize", memory // 8)
@@ -44,7 +46,7 @@ def submit(conf: SparkConf, path: str, arguments: list[str]) -> int:
     source, name = (os.path.abspath(path), os.path.basename(path)) if os.path.exists(path) else source_and_name(path)
     name = _without_separators(name)
     with tempfile.TemporaryDirectory(prefix="tusk-submit-") as folder:
-        command = [os.path.join(home(), "bin/tusk"), "job", "run", *_options_for(keys, folder)]
+        command = [os.path.join(home(), "bin/tusk"), "job", "run", *_options_for(conf, keys, folder)]
         command += ["-files", f"{_linked(source, folder)}#{name},{_LAUNCH},{os.path.basename(pack_package(folder))}"]
         command += _options_for_files(conf, folder)
         with open(os.path.join(folder, _LAUNCH), "w") as launch:
@@ -73,14 +75,14 @@ def _options_for_files(conf: SparkConf, folder: str) -> list[str]:
     return options
 
 
-def _options_for(keys: dict[str, str], folder: str) -> list[str]:
+def _options_for(conf: SparkConf, keys: dict[str, str], folder: str) -> list[str]:
     """Other users can read a command line, so secrets go into a file. Those of spark.executorEnv are within a value."""
     from xml.etree import ElementTree  # Every command imports this module.
 
     options = []
     secrets = ElementTree.Element("configuration")
     for key, value in keys.items():
-        if SECRET_NAME.search(f"{key}={value}"):
+        if is_secret(conf._values, key, value):
             setting = ElementTree.SubElement(secrets, "property")
             ElementTree.SubElement(setting, "name").text = key
             ElementTree.SubElement(setting, "value").text = value

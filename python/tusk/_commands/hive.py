@@ -99,6 +99,7 @@ def _default_warehouse(context: Any) -> str:
 
 
 def _start_session(warehouse: str | None) -> Any:
+    from tusk._tables.hadoop_keys import HadoopKeys
     from tusk._tables.start import start
     from tusk.sql import SparkSession
 
@@ -107,7 +108,8 @@ def _start_session(warehouse: str | None) -> Any:
     key = "spark.sql.warehouse.dir"
     if warehouse:
         spark.conf.set(key, warehouse)
-    elif spark.sparkContext._default_file_system() and not spark.conf.contains(key):
+    HadoopKeys(spark.sparkContext._hadoop, is_hive=True).name_warehouse(spark.conf)
+    if spark.sparkContext._default_file_system() and not spark.conf.contains(key):
         spark.conf.set(key, _default_warehouse(spark.sparkContext))
     return start(spark, is_hive=True).tables
 

@@ -6,14 +6,19 @@ import os
 import sys
 from typing import Any
 
+from tusk._driver import protections
 from tusk._driver.link import Link
 from tusk._driver.settings import S3_PREFIX
 from tusk.conf import SparkConf
+from tusk.errors import SparkException
 
 DEFAULT_FILE_SYSTEM = "fs.defaultFS"
 # Keys with these beginnings are looked at whenever files are read or written. The engine reads the others at its start.
 _OF_FILES = ("textinputformat.", "mapreduce.input.", "mapreduce.output.", "io.seqfile.", "tusk.input.")
+_OF_TABLES = ("avro.", "hive.", "javax.jdo.", "mapreduce.fileoutputcommitter.marksuccessfuljobs", "orc.", "parquet.")
+_UMASK = "fs.permissions.umask-mode"
 _RENAMED = {
+    "dfs.umaskmode": _UMASK,
     "fs.default.name": DEFAULT_FILE_SYSTEM,
     "mapred.input.dir.recursive": "mapreduce.input.fileinputformat.input.dir.recursive",
     "mapred.max.split.size": "mapreduce.input.fileinputformat.split.maxsize",
@@ -25,11 +30,16 @@ _RENAMED = {
 }
 
 
+def _too_late(name: str) -> str:
+    return f"{name} has no effect on a running context: give it at the start, as spark.hadoop.{name}"
+
+
 class HadoopConfiguration:
     """It has the methods of Java's class. A change counts for the RDDs of files that are made or saved afterwards."""
 
     def __init__(self, link: Link, conf: SparkConf) -> None:
         self._link = link
+        self._at_start = conf._values
         self._changed: dict[str, str] = {}  # An empty value hides the one that the context was started with.
         given = {**conf._below("spark.hadoop."), **dict(conf.getAll())}
         self._of_s3 = {key: value for key, value in given.items() if key.startswith(S3_PREFIX)}
@@ -61,12 +71,21 @@ class HadoopConfiguration:
 
     def set(self, name: str, value: Any) -> None:
         key, text = _RENAMED.get(name, name), str(value).lower() if isinstance(value, bool) else str(value)
-        if not key.startswith((*_OF_FILES, S3_PREFIX, DEFAULT_FILE_SYSTEM)) and text != self.get(key, ""):
-            print(
-                f"warning: {name} has no effect on a running context: give it at the start, as spark.hadoop.{name}",
-                file=sys.stderr,
-            )
+        is_obeyed = key.startswith((*_OF_FILES, *_OF_TABLES, S3_PREFIX, DEFAULT_FILE_SYSTEM))
+        if not is_obeyed and text != self.get(key, ""):
+            self.check_late(key, text)
+            print(f"warning: {_too_late(name)}", file=sys.stderr)
         self._changed[key] = text
+
+    def check_late(self, name: str, value: str) -> None:
+        """Takes a key that is set after the context's start. It is refused if files would get less than it asks for."""
+        key = _RENAMED.get(name, name)
+        if protections.is_protection(key):
+            protections.check(self._at_start, {key: value})
+        elif key == _UMASK and value.strip().lstrip("0") not in ("", self.get(key, "022").lstrip("0")):
+            raise SparkException(_too_late(name))
+        elif key == "dfs.replication" and value.strip().isdigit() and int(value) > self.getInt(key, 3):
+            raise SparkException(_too_late(name))
 
     def unset(self, name: str) -> None:
         key = _RENAMED.get(name, name)

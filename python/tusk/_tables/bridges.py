@@ -196,7 +196,7 @@ def write_partitions(session: Host, frame: Frame, format: Format, folder: str) -
 
 def _copy_rows(session: Host, frame: Frame) -> Copy:
     copy = Copy()
-    parquet = format_of("parquet", {}, dict(session.settings))
+    parquet = format_of("parquet", {}, {})
     copy.groups = write_partitions(session, frame, parquet, session.scratch.new_folder(copy))
     return copy
 

@@ -112,7 +112,7 @@ class Cache:
         session, source = self._session, Files.__new__(Files)
         folder = session.scratch.new_folder(source)
         file_systems.make_folders(folder)
-        parquet = format_of("parquet", {}, dict(session.settings))
+        parquet = format_of("parquet", {}, {})
         files = write_files(session, node, columns, parquet, schema, T.StructType(), folder, in_order=node.layout.natural)
         # Files of attempts that were repeated may lie there too.
         for entry in file_systems.children(folder):

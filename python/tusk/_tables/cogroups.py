@@ -98,6 +98,7 @@ def apply(left: Any, right: Any, function: Callable, schema: T.StructType | str,
         raise error("IllegalArgumentException", "", f"Cogroup keys must have same size: {counts[0]} != {counts[1]}")
     session = left._df._session
     settings = session.tables.settings
+    settings.require("cogroups")
     result = session._parse_ddl(schema) if isinstance(schema, str) else schema
     both = _side(left, "left").unionByName(_side(right, "right"), allowMissingColumns=True)
     keys = _names("key", counts[0])

@@ -19,6 +19,7 @@ from tusk._tables.plan import data_types as D
 from tusk._tables.relations import RelationPlanner
 from tusk._tables.session import Session
 from tusk._tables.syntax.query_parser import parse_name
+from tusk._tables.unsupported_settings import ENCRYPTING
 
 _MODES = {0: "error", 1: "append", 2: "overwrite", 3: "error", 4: "ignore"}
 
@@ -42,6 +43,8 @@ class _Writer:
             raise refusal("clusterBy")
         if message.path and self._session.uri(message.path) != self._session.uri(self._path):
             raise analysis_error("", f"The option path is {self._path}, and the argument {message.path}. Remove one.")
+        if given := sorted(key for key in self._options if key.startswith(ENCRYPTING)):
+            raise refusal(f"The option {given[0]}")  # An existing table's own options would take its place.
         if not message.HasField("table"):
             self._save()
         elif message.table.save_method == message.table.TABLE_SAVE_METHOD_INSERT_INTO:
@@ -95,6 +98,7 @@ class _Writer:
             session.executor.discard(self._frame.node, self._frame.columns)
             return
         if connector := connectors.find(format):
+            session.settings.require(format.lower())
             connector.write(session, self._frame, self._options, self._mode)
             return
         if not self._path:

@@ -19,6 +19,7 @@ from pyspark.sql.functions import lit
 from pyspark.sql.pandas.types import _deduplicate_field_names
 
 from tusk._client.errors import refusal
+from tusk._redaction import is_secret
 from tusk._tables import extensions, first_rows, local_data
 from tusk._tables.analysis.frames import Frame
 from tusk._tables.catalog.statements import run_statement
@@ -28,7 +29,6 @@ from tusk._tables.plan.expressions import Expr
 from tusk._tables.relations import RelationPlanner
 from tusk._tables.session import Session
 from tusk._tables.syntax.type_names import ddl_of, parse_type
-from tusk.conf import SECRET_NAME
 
 _COLUMNS_OF_SET = ["key", "value"]
 # The client would upload large lists to a server.
@@ -117,6 +117,8 @@ class Client(core.SparkConnectClient):
         if req.plan.HasField("command"):
             return self._execute(req)
         frame = self.frame(req.plan.root)
+        if D.contains(frame.schema, T.BinaryType):
+            self.session.settings.require("binary results")
         yield frame.schema
         for batch in first_rows.batches(self.session.executor, frame, frame.text):
             arrays = [*map(_with_distinct_names, batch.columns, frame.columns)]
@@ -173,6 +175,6 @@ class ConnectSession(SparkSession):
                 del self.tables.views_of_query[name.lower()]
         frame = found.over(found.node)
         frame.is_local = found.is_local
-        may_hold_secret = not found.fields or found.names == _COLUMNS_OF_SET and SECRET_NAME.search(text)
+        may_hold_secret = not found.fields or found.names == _COLUMNS_OF_SET and is_secret(self.conf._values, text, "")
         frame.text = "" if may_hold_secret else text
         return self.data_frame(frame)

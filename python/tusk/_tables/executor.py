@@ -24,6 +24,7 @@ from tusk._client import client_modules
 from tusk._driver import settings as keys
 from tusk._driver.jobs import DESCRIPTION, Job
 from tusk._driver.lineage import call_site
+from tusk._redaction import redacted_text
 from tusk._tables import explain, targets
 from tusk._tables.analysis.frames import Frame
 from tusk._tables.early_joins import with_early_joins
@@ -371,7 +372,9 @@ class Executor:
         else:
             place = f"on this machine, in {target.threads} task{'s' * (target.threads > 1)}"
         name = self._session.context.getLocalProperty(DESCRIPTION) or str(call_site())
-        link.tell("query", number, name, text, explain.logical_plan(node, numbers(columns)), "running", 0, place)
+        shown = functools.partial(redacted_text, self._session.settings)
+        plan = explain.logical_plan(node, numbers(columns), shown)
+        link.tell("query", number, shown(name), shown(text), plan, "running", 0, place)
         state = "succeeded"
         try:
             yield
@@ -380,7 +383,7 @@ class Executor:
             raise
         except Exception as error:
             state = "cancelled" if query.cancelled else "failed"
-            place = str(error)
+            place = shown(str(error))
             raise
         finally:
             link.tell("query", number, "", "", "", state, int((time.monotonic() - began) * 1000), place)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 
 from tusk._tables.lowering.messages import name_of
 from tusk._tables.plan import expressions as E
@@ -56,8 +56,8 @@ def _lines(node: nodes.Node, needed: frozenset[int], margin: str) -> Iterator[st
         )
 
 
-def logical_plan(node: nodes.Node, needed: frozenset[int]) -> str:
-    return "\n".join(line[:300] for _, line in zip(range(MAX_LINES), _lines(node, needed, "")))
+def logical_plan(node: nodes.Node, needed: frozenset[int], redacted: Callable[[str], str] = str) -> str:
+    return "\n".join(redacted(line)[:300] for _, line in zip(range(MAX_LINES), _lines(node, needed, "")))
 
 
 def _without_renaming(plan: str) -> str:

@@ -48,7 +48,7 @@ class RelationPlanner:
         self, session: Session, references: Mapping[int, Any] | None = None, outer: OuterScope | None = None
     ) -> None:
         self._session, self._references, self._outer = session, dict(references or {}), outer
-        self.syntax = ClientExpressions(session.frames.get, self._references.__getitem__)
+        self.syntax = ClientExpressions(session.frames.get, self._references.__getitem__, session.settings.require_for_sql)
         self._resolver = Resolver(Scope(session, None, outer=outer), self._plan_subquery)
 
     def _plan_subquery(self, query: Any, outer: OuterScope) -> Frame:
@@ -113,9 +113,12 @@ class RelationPlanner:
         schema = D.in_session(parse_schema(source.schema), session.settings) if source.schema else None
         format = source.format or session.settings["spark.sql.sources.default"]
         if connector := connectors.find(format):
+            session.settings.require(format.lower())
             return Frame.of(connector.read(session, options, schema, list(source.predicates)))
         uris = list(map(session.uri, source.paths))
         if (path := options.pop("path", None)) and session.uri(path) not in uris:
+            if uris:
+                session.settings.require("a path beside the option path")
             uris.append(session.uri(path))
         return session.read(format, uris, options, schema)
 
@@ -212,7 +215,8 @@ class RelationPlanner:
     def _by_position(self, frame: Frame, key: tree.SortOrder) -> tree.SortOrder:
         """As in SQL, lit(1) means the first column. Spark would fail where this leaves it a constant."""
         position = tree.literal_value(key.operand)
-        if type(position) is not int or not 0 < position <= len(frame.fields):
+        is_position = type(position) is int and self._session.settings.is_on("orderByOrdinal")
+        if not is_position or not 0 < position <= len(frame.fields):
             return key
         column = frame.columns[position - 1]
         if D.contains(column.type, T.MapType):

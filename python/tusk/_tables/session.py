@@ -18,6 +18,7 @@ from tusk._driver.default_file_system import local_namesake
 from tusk._fs import dfs_settings, s3_access
 from tusk._fs.commits import Change
 from tusk._properties import is_true
+from tusk._redaction import redacted_text
 from tusk._tables import explain, first_rows
 from tusk._tables.analysis import projections as P
 from tusk._tables.analysis.frames import Frame
@@ -33,6 +34,7 @@ from tusk._tables.files.scans import Files
 from tusk._tables.files.scratch import Scratch
 from tusk._tables.formats.binary_texts import binary_style
 from tusk._tables.functions.signatures import Signatures
+from tusk._tables.hadoop_keys import HadoopKeys
 from tusk._tables.hive.queries import HiveQueryParser
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan import nodes
@@ -51,13 +53,16 @@ from tusk.storagelevel import LEVELS
 
 
 class Session:
+    is_hive = False
     # By the client's numbers. All sessions share them, since a query may combine DataFrames of several.
     frames: weakref.WeakValueDictionary[int, Frame] = weakref.WeakValueDictionary()
 
     def __init__(self, context: SparkContext, conf: Any, server: Server, environment: dict[str, str]) -> None:
         self.context = context
         self.conf = conf
-        self.settings = Settings(conf)
+        hadoop_keys = HadoopKeys(context._hadoop, self.is_hive)
+        hadoop_keys.name_warehouse(conf)
+        self.settings = Settings(conf, hadoop_keys)
         self.environment = environment
         self.views_of_query: dict[str, Frame] = {}  # The DataFrames in the braces of the current spark.sql().
         name = f".tusk-tables-{context.applicationId}-{os.urandom(4).hex()}"
@@ -229,6 +234,9 @@ class Session:
         return [[text(value, column.type, zone) for value, column in zip(row, frame.columns)] for row in rows]
 
     def explain(self, frame: Frame, mode: str) -> str:
+        return redacted_text(self.settings, self._plans(frame, mode))
+
+    def _plans(self, frame: Frame, mode: str) -> str:
         """It shows the plan for a large input, without the steps that only keep the order of a small one."""
         if frame.node.is_streaming:
             return f"== Physical Plan ==\n{explain.logical_plan(frame.node, numbers(frame.columns))}\n\n"

@@ -6,13 +6,15 @@ import contextlib
 import contextvars
 import copy
 import datetime
+import re
 from collections.abc import Iterator, Mapping
 from types import MappingProxyType
 from typing import Any
 
 from tusk._driver.settings import size
-from tusk._java import time_zones
+from tusk._java import system_properties, time_zones
 from tusk._properties import is_true
+from tusk._tables import unsupported_settings as unsupported
 from tusk.errors import needs_spark
 
 ZONE_KEY = "spark.sql.session.timeZone"
@@ -27,6 +29,8 @@ DEFAULTS = {
         "ansi.enabled": "true",
         "autoBroadcastJoinThreshold": "10485760b",
         "caseSensitive": "false",
+        "catalog.spark_catalog.defaultDatabase": "default",
+        "charAsVarchar": "false",
         "chunkBase64String.enabled": "true",
         "cteRecursionLevelLimit": "100",
         "cteRecursionRowLimit": "-1",  # Spark stops at a million.
@@ -41,22 +45,30 @@ DEFAULTS = {
         "files.maxRecordsPerFile": "0",
         "function.concatBinaryAsString": "false",
         "function.eltOutputAsString": "false",
+        "groupByOrdinal": "true",
+        "legacy.charVarcharAsString": "false",
         "legacy.codingErrorAction": "false",
+        "legacy.createHiveTableByDefault": "false",
+        "legacy.extraOptionsBehavior.enabled": "false",
         "legacy.javaCharsets": "false",
         "legacy.negativeIndexInArrayInsert": "false",
         "legacy.sizeOfNull": "true",
         "mapKeyDedupPolicy": "EXCEPTION",
         "optimizer.insertMapSortInDistinctAggregates.enabled": "true",
+        "orderByOrdinal": "true",
         "pivotMaxValues": "10000",
         "pyspark.plotting.max_rows": "1000",
+        "readSideCharPadding": "true",
         "repl.eagerEval.enabled": "false",
         "repl.eagerEval.maxNumRows": "20",
         "repl.eagerEval.truncate": "20",
         "retainGroupColumns": "true",
+        "runSQLOnFiles": "true",
         "shuffle.partitions": "200",
         "sources.default": "parquet",
         "sources.partitionColumnTypeInference.enabled": "true",
         "sources.partitionOverwriteMode": "STATIC",
+        "storeAssignmentPolicy": "ANSI",
         "streaming.minBatchesToRetain": "100",
         "streaming.multipleWatermarkPolicy": "min",
         "streaming.noDataMicroBatches.enabled": "true",
@@ -75,42 +87,6 @@ DEFAULTS = {
 _FOR_SAIL = ("mapKeyDedupPolicy", "execution.", "legacy.execution.")
 # Our plans use Sail's size, which must not change with ANSI mode. The size that programs call handles null itself.
 _PINNED_IN_SAIL = {"spark.sql.legacy.sizeOfNull": "false"}
-# These would change results, and only their defaults are supported.
-FIXED = {
-    "groupByOrdinal": "true",
-    "legacy.ctePrecedencePolicy": "CORRECTED",
-    "orderByOrdinal": "true",
-    "storeAssignmentPolicy": "ANSI",
-}
-FIXED.update(
-    dict.fromkeys(
-        ["parser.escapedStringLiterals", "ansi.doubleQuotedIdentifiers", "parser.quotedRegexColumnNames"], "false"
-    )
-)
-# These would change values in Spark. Each has the values that agree with what happens here, and what that is.
-WITHOUT_EFFECT = {
-    "ansi.relationPrecedence": ("false", "a comma joins from left to right, as JOIN does"),
-    "charAsVarchar": ("false", "a CHAR is padded"),
-    "readSideCharPadding": ("true", "a CHAR is padded when it is read"),
-    "icu.caseMappings.enabled": ("true", "upper and lower follow Unicode"),
-    "json.enableExactStringParsing": ("true", "JSON that is read from a file as a string keeps its spelling"),
-    "json.enablePartialResults": ("true", "a JSON record with a bad field keeps its other fields"),
-    "legacy.viewSchemaBindingMode": ("true", "a view's columns are cast to their stored types"),
-    "legacy.viewSchemaCompensation": ("true", "a view's columns are cast to their stored types"),
-    "optimizer.decorrelateExistsSubqueryLegacyIncorrectCountHandling.enabled": ("false", "no rows count as 0"),
-    "optimizer.decorrelateSubqueryLegacyIncorrectCountHandling.enabled": ("false", "no rows count as 0"),
-    "parquet.fieldId.read.enabled": ("false", "columns are found by their names"),
-    "parquet.int96AsTimestamp": ("true", "INT96 is read as a timestamp"),
-    "parquet.int96TimestampConversion": ("false", "Impala's timestamps are not moved to UTC"),
-    "parquet.outputTimestampType": ("int96 timestamp_micros", "timestamps are written with their microseconds"),
-}
-_KNOWN_LEGACY = (
-    "viewSchema",
-    "timeParserPolicy",
-    "createHiveTableByDefault",
-    "execution.",
-    "allowCreatingManagedTableUsingNonemptyLocation",
-)
 HIVE_RULES = {
     "spark.sql.ansi.enabled": "false",
     "spark.sql.legacy.timeParserPolicy": "LEGACY",
@@ -127,6 +103,8 @@ _KEPT_BY_VIEWS = (
     "ansi.enabled",
     "decimalOperations.",
     "function.",
+    "groupByOrdinal",
+    "orderByOrdinal",
     "legacy.codingErrorAction",
     "legacy.javaCharsets",
     "legacy.negativeIndexInArrayInsert",
@@ -145,8 +123,21 @@ def values_in_force(of_session: dict[str, str]) -> dict[str, str]:
     return snapshot if original is of_session else of_session
 
 
-def default_of(key: str) -> str | None:
-    return time_zones.machine_zone_name() if key == ZONE_KEY else DEFAULTS.get(key)
+def default_of(key: str, values: Mapping[str, str] = MappingProxyType({})) -> str | None:
+    """`values` are the keys that the program has set."""
+    if key == ZONE_KEY:
+        return system_properties.zone_of_driver(values) or time_zones.machine_zone_name()
+    return DEFAULTS.get(key)
+
+
+def _is_accepted(value: str, accepted: str) -> bool:
+    return value.strip().lower() in ("", *accepted.split())
+
+
+def _refusal(key: str, value: str, use: str) -> Exception:
+    """Only a boolean's value is shown, since others may name secrets."""
+    shown = f"{key}={value}" if value.lower() in ("true", "false") else key
+    return needs_spark(f"The setting {shown}, which matters for {use},")
 
 
 class Settings(Mapping[str, str]):
@@ -154,9 +145,14 @@ class Settings(Mapping[str, str]):
 
     is_hive_session = False
 
-    def __init__(self, conf: Any) -> None:
+    def __init__(self, conf: Any, hadoop_keys: Any) -> None:
         self._of_session = conf._values
-        self._defaults = {**DEFAULTS, ZONE_KEY: time_zones.machine_zone_name()}
+        self.hadoop_keys = hadoop_keys
+        self._defaults = {
+            **DEFAULTS,
+            ZONE_KEY: time_zones.machine_zone_name(),
+            system_properties.ZONE: system_properties.zone_of_tasks(conf._values),  # ORC's times follow it.
+        }
 
     @property
     def _values(self) -> dict[str, str]:
@@ -184,7 +180,10 @@ class Settings(Mapping[str, str]):
             return of_view[key]
         if key in HIVE_RULES and _in_other_dialect.get():
             return HIVE_RULES[key] if self.is_hive else _SPARK_RULES[key]
-        return self._values[key] if key in self._values else self._defaults[key]
+        values = self._values
+        if key in values:
+            return values[key]
+        return key == ZONE_KEY and system_properties.zone_of_driver(values) or self._defaults[key]
 
     def __iter__(self) -> Iterator[str]:
         return iter({**self._defaults, **{key: "" for key in list(self._values) if key.startswith("spark.sql.")}})
@@ -267,16 +266,39 @@ class Settings(Mapping[str, str]):
         """Returns a name in the form in which names are compared."""
         return name if is_true(self._values.get("spark.sql.caseSensitive")) else name.lower()
 
-    def for_sail(self) -> dict[str, str]:
-        from tusk._client.errors import warn_once
+    def hadoop(self, key: str) -> str:
+        """Returns the value of a key of Hadoop or Hive, or ""."""
+        return self.hadoop_keys.get(self._values, key)
 
-        for key, value in self.items():
-            name = key.removeprefix("spark.sql.")
-            legacy = name.startswith("legacy.") and not name[7:].startswith(_KNOWN_LEGACY) and "Rebase" not in name
-            supported = FIXED.get(name, "false" if legacy and key not in DEFAULTS else value)
-            if value.lower() != supported.lower():
-                raise needs_spark(f"The setting {key}={value}")
-            if name in WITHOUT_EFFECT and value.lower() not in WITHOUT_EFFECT[name][0].split():
-                warn_once(f"{key}={value} has no effect: {WITHOUT_EFFECT[name][1]}")
+    def require(self, *uses: str, options: Mapping[str, str] = MappingProxyType({})) -> None:
+        """Refuses the settings that would change one of these uses. The names of `options` are in lower case."""
+        for use in uses:
+            for key in unsupported.KEYS_BY_USE.get(use, ()):
+                if key in unsupported.OF_HADOOP:
+                    value = options.get(key.lower()) or self.hadoop(key)
+                else:
+                    value = self._values.get(key, "")
+                if not _is_accepted(value, unsupported.RULES[key].accepted):
+                    raise _refusal(key, value, use)
+
+    def require_for_sql(self, text: str) -> None:
+        """Refuses the settings under which this text may mean something else."""
+        values = self._values
+        for key in unsupported.TEXT_RULES.keys() & values.keys():
+            rule = unsupported.TEXT_RULES[key]
+            if not _is_accepted(values[key], rule.accepted) and re.search(rule.pattern, text, re.I | re.S):
+                raise _refusal(key, values[key], rule.use)
+
+    def _check_unknown_keys(self) -> None:
+        for key, value in list(self._values.items()):
+            if key.startswith("spark.sql.legacy.") and key not in unsupported.KNOWN_LEGACY:
+                if not _is_accepted(value, "false"):
+                    raise needs_spark(f"The setting {key}={value}")
+        for name in self.get("spark.sql.extensions", "").replace(",", " ").split():
+            if not name.startswith(unsupported.HARMLESS_EXTENSIONS):
+                raise needs_spark(f"The Java class {name} in spark.sql.extensions")
+
+    def for_sail(self) -> dict[str, str]:
+        self._check_unknown_keys()
         passed = {key: value for key, value in self.items() if key.removeprefix("spark.sql.").startswith(_FOR_SAIL)}
         return {**passed, **_PINNED_IN_SAIL, ZONE_KEY: self.standard_zone, ANSI_KEY: str(self.ansi).lower()}

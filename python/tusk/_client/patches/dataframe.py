@@ -273,6 +273,7 @@ replace(DataFrame, "foreachPartition", lambda self, f: self.rdd.foreachPartition
 
 @replaces(DataFrame)
 def toJSON(self: Any, use_unicode: bool = True) -> RDD:
+    self._session.tables.settings.require("toJSON")
     texts = self.select(F.to_json(F.struct("*"))).rdd.map(operator.itemgetter(0))
     return texts if use_unicode else texts.map(str.encode)
 

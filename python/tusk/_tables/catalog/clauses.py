@@ -7,16 +7,17 @@ from typing import Any
 from pyspark.sql import types as T
 
 from tusk._client.errors import error, quoted, refusal
+from tusk._redaction import redacted_value
 from tusk._tables.analysis.frames import Frame
 from tusk._tables.catalog.catalog import Catalog
 from tusk._tables.plan import data_types as D
 from tusk._tables.syntax.query_parser import QueryParser
 from tusk._tables.syntax.tokens import string_value
-from tusk.conf import SECRET_NAME
+from tusk.context import SparkContext
 
 
 def redacted(key: str, value: str) -> str:
-    return "*********(redacted)" if SECRET_NAME.search(key) else value
+    return redacted_value(SparkContext._active_session().conf._values, key, str(value))
 
 
 class ClauseParser(QueryParser):
@@ -29,7 +30,13 @@ class ClauseParser(QueryParser):
         self.catalog: Catalog = session.catalog
 
     def data_type(self) -> T.DataType:
-        return D.in_session(super().data_type(), self.session.settings)
+        settings = self.session.settings
+        kind = super().data_type()
+        if isinstance(kind, (T.CharType, T.VarcharType)) and settings.is_on("legacy.charVarcharAsString"):
+            return D.STRING
+        if isinstance(kind, T.CharType) and settings.is_on("charAsVarchar"):
+            return T.VarcharType(kind.length)
+        return D.in_session(kind, settings)
 
     def refuse(self, statement: str, *choices: str) -> None:
         """Refuses by name what Spark's grammar has at this place, and Tusk lacks."""

@@ -51,7 +51,9 @@ def _substituted(conf: Any, text: str) -> str:
 
 @as_statement_failure()
 def run_statement(session: Any, text: str, parameters: Any = None) -> Frame:
-    result = Statements(session, _substituted(session.conf, text), parameters).run()
+    text = _substituted(session.conf, text)
+    session.settings.require_for_sql(text)
+    result = Statements(session, text, parameters).run()
     return session.local_frame([], StructType()) if result is None else result
 
 
@@ -194,6 +196,8 @@ class Statements(Definitions, Reports):
                 text = f"INSERT names {len(columns)} columns, and its rows have {len(frame.fields)}."
                 raise analysis_error(f"INSERT_COLUMN_ARITY_MISMATCH.{reason}_DATA_COLUMNS", text)
             frame = frame.renamed(self.catalog.column_names(table, columns))
+        if (columns or by_name) and len(frame.fields) + len(values) < len(table.schema):
+            self.session.settings.require("inserts of some columns")
         for name in free:
             partitions.column(self.catalog, table, name)
         fixed = partitions.typed(self.catalog, table, values, deletes=overwrite)

@@ -16,7 +16,8 @@ import pyarrow as pa
 from pyspark.sql import types as T
 
 from tusk._client.errors import analysis_error, quoted, refusal, replaced_input
-from tusk._fs import file_systems, s3_access
+from tusk._fs import file_systems, s3_access, stream_logs
+from tusk._properties import is_true
 from tusk._tables.batches import batch_of
 from tusk._tables.files import locality
 from tusk._tables.files.host import Host
@@ -24,7 +25,7 @@ from tusk._tables.files.listing import DECLARED_COLUMNS, GLOB, File, Listing, li
 from tusk._tables.files.locality import Part
 from tusk._tables.files.readers import POSITIONS_PER_PARTITION, Reader, Run, pickled_result, reading_ahead
 from tusk._tables.formats import WITH_COLUMN_NAMES, format_of, streams
-from tusk._tables.formats.base import OF_RDD, Format, Split
+from tusk._tables.formats.base import OF_RDD, ORC_BY_POSITION, Format, Split
 from tusk._tables.formats.nesting import check_depth
 from tusk._tables.lowering.messages import name_of, write_table
 from tusk._tables.lowering.translation import Translation
@@ -107,6 +108,8 @@ class Files(Source):
             self._options["basepath"] = session.uri(options["basepath"])
         self._has_own_zone = "timezone" in self._options
         self._zone = self._options.setdefault("timezone", session.settings["spark.sql.session.timeZone"])
+        if format.lower() == "orc":
+            self._options.setdefault(ORC_BY_POSITION, session.settings.hadoop(ORC_BY_POSITION) or "false")
         declared = [name for name in self._options.get(DECLARED_COLUMNS, "").split("\0") if name]
         self._make_format = functools.partial(format_of, format, settings=dict(session.settings))
         self.format: Format = self._make_format(self._options)
@@ -136,10 +139,19 @@ class Files(Source):
         self._output_places = [order[name] for name in by_name]
         self.schema = D.stored(T.StructType([by_name[name] for name in order]), keep_udts=True)
         self.format.check_readable(self.data_schema)
+        self._check_settings()
         self.expansion = 1 if self.format.name in ("csv", "json", "text") else 4
         skips_files = self.format.ignores("Corrupt") or self.format.ignores("Missing")
         self.has_stable_rows = self.format.name in ("parquet", "orc") and not skips_files
         self.depends_on_columns = self.format.depends_on_columns(self.data_schema)
+
+    def _check_settings(self) -> None:
+        settings = self._session.settings
+        uses = self.format.uses("reading", self.data_schema)
+        uses += [f"{use} in hive" for use in uses if settings.is_hive]
+        if is_true(settings.get("spark.sql.streaming.fileStreamSink.ignoreMetadata")):
+            uses += ["reading a stream's output" for uri in self.uris if stream_logs.has_log(uri)]
+        settings.require(*uses, options=self._options)
 
     def identity(self) -> object:
         paths = [file.entry.uri for file in self.files] if self.is_frozen else self.uris
@@ -389,6 +401,8 @@ class Files(Source):
         """Has Sail read the files itself, if that pays and is safe."""
         target = translation.target
         if self.format.name != "parquet" or not target.reads_directly:
+            return False
+        if self.format.finds_by_id(self.data_schema):  # type: ignore[attr-defined]
             return False
         if any(map(file_systems.is_s3, self.uris)):  # Sail takes credentials only at its start.
             return False

@@ -28,8 +28,10 @@ from tusk._tables.plan import data_types as D
 from tusk._tables.plan import nodes
 from tusk._tables.plan.expressions import Column, Expr, literal, new_column
 from tusk._tables.python_functions import arrow_function
+from tusk._tables.settings import Settings
 from tusk._tables.syntax.tree import Name
 
+_DFS_KEYS = {"dfs.replication", "fs.permissions.umask-mode"}  # Spark passes a writer's options on to Hadoop.
 _RESULT = T.StructType().add("name", D.STRING).add("partition", D.INT).add("rows", D.LONG)
 
 
@@ -131,6 +133,9 @@ class FileOutput:
         self._session = session
         self.format = format_of(format, options, dict(session.settings))
         self._schema = D.stored(data.schema, keep_udts=True)
+        session.settings.require(*self.format.uses("writing", self._schema), options=options)
+        for key in _DFS_KEYS & options.keys():
+            session.context._hadoop.check_late(key, options[key])
         self.format.check_writable(self._schema)
         columns = columns_of(resolver, frame)
         texts = columns.of([_folder_text(resolver, key.column, options.get("timezone")) for key in keys])
@@ -169,6 +174,11 @@ def _split_columns(resolver: Resolver, frame: Frame, partition_by: Sequence[str]
     return data, keys
 
 
+def _marks_success(settings: Settings) -> bool:
+    is_off = settings.hadoop("mapreduce.fileoutputcommitter.marksuccessfuljobs").strip().lower() == "false"
+    return not (settings.is_hive or is_off)
+
+
 def write(
     session: Host,
     resolver: Resolver,
@@ -193,4 +203,4 @@ def write(
         if file_systems.is_s3(uri) and not deletes:  # Any other commit checks this itself.
             stream_logs.check_none_below(uri, folders_above(files))
         with kept.around_commit(change.deletion, files) if kept else contextlib.nullcontext():
-            return pending.commit(files, marks_success=not session.settings.is_hive)
+            return pending.commit(files, marks_success=_marks_success(session.settings))

@@ -133,7 +133,8 @@ class AvroFormat(Format):
         given.refuse("avroSchema", "avroSchemaUrl")
         given.refuse_other_than("positionalFieldMatching", "false")
         given.refuse_other_than("ignoreExtension", "true")
-        given.refuse_other_than("datetimeRebaseMode", "corrected")
+        mode = given.get("datetimeRebaseMode")
+        self._rebases = mode.upper() != "CORRECTED" if mode else typed_files.rebases(given, "avro.datetimeRebaseModeInRead")
 
     def is_splittable(self, uri: str) -> bool:
         return True
@@ -158,7 +159,7 @@ class AvroFormat(Format):
             stored = header.record.projected(names)
 
             def convert(array: pa.Array, kind: pa.DataType) -> pa.Array:
-                if header.has_old_calendar:
+                if header.has_old_calendar or self._rebases:
                     typed_files.check_calendar(array, split.uri)
                 return typed_files.widened(array, kind)
 
@@ -193,18 +194,23 @@ class AvroFormat(Format):
         return ".avro" if self._codec() == "none" else f".{self._codec()}.avro"
 
     def writer(self, stream: BinaryIO, schema: T.StructType) -> FileWriter:
-        return _Writer(stream, columns.arrow_schema(schema), self._avro_schema(schema), self._codec())
+        rebases = typed_files.rebases(self._given, "avro.datetimeRebaseModeInWrite")
+        return _Writer(stream, columns.arrow_schema(schema), self._avro_schema(schema), self._codec(), rebases)
 
 
 class _Writer:
-    def __init__(self, stream: BinaryIO, schema: pa.Schema, avro_schema: Any, codec: str) -> None:
+    def __init__(self, stream: BinaryIO, schema: pa.Schema, avro_schema: Any, codec: str, rebases: bool) -> None:
+        self._rebases = rebases
         self._stream, self._schema, self._pack, self._marker = stream, schema, _CODECS[codec][0], os.urandom(16)
         self._words = stored_type(avro_schema, {}, "").words
         notes = {"avro.schema": json.dumps(avro_schema).encode(), "avro.codec": codec.replace("none", "null").encode()}
         stream.write(_MAGIC + _encoded(_NOTES, notes) + self._marker)
 
     def write(self, batch: pa.RecordBatch) -> None:
-        rows = columns.normalized(batch, self._schema).to_struct_array()
+        batch = columns.normalized(batch, self._schema)
+        if self._rebases:
+            typed_files.check_written_calendar(batch)
+        rows = batch.to_struct_array()
         for start in range(0, len(rows), _BLOCK_ROWS):
             records = kernels.run("EncodeAvro", rows.slice(start, _BLOCK_ROWS), pa.binary(), schema=self._words)
             count = _encoded("long", len(records))

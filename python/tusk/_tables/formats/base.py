@@ -11,10 +11,12 @@ from typing import Any, BinaryIO, NamedTuple, Protocol, TypeVar
 import pyarrow as pa
 from pyspark.sql.types import StructType
 
+from tusk._tables.formats.columns import types_within
 from tusk._tables.formats.options import Options
 from tusk.errors import SparkException
 
 OF_RDD = "tusk.ofrdd"  # This option says that each file is a partition of an RDD, so that their order counts.
+ORC_BY_POSITION = "orc.force.positional.evolution"  # An option, and a key of Hadoop.
 _Item = TypeVar("_Item")
 
 
@@ -56,6 +58,11 @@ class Format:
         An option that Spark knows for this format takes effect or is refused. Others are ignored, as in Spark.
         """
         self.options, self.settings = dict(options), dict(settings)
+
+    def uses(self, action: str, schema: StructType) -> list[str]:
+        """Describes "reading" or "writing" these columns in the words of unsupported_settings.py."""
+        names = {kind.typeName() for field in schema for kind in types_within(field.dataType)}
+        return [f"{action} files", f"{action} {self.name}", *(f"{action} {self.name} {name}" for name in sorted(names))]
 
     def ignores(self, kind: str) -> bool:
         """Says whether files that are "Corrupt" or "Missing" are skipped."""

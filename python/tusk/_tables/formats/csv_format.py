@@ -32,7 +32,7 @@ class CsvFormat(RecordFormat):
         super().__init__(options, settings)
         self._given = given = Options(self.options, self.settings)
         given.refuse("singleVariantColumn")
-        self._blocks, self._times, self._malformed = CsvBlocks(given), Times(given), MalformedRecords(given)
+        self._blocks, self._times, self._malformed = CsvBlocks(given), Times(given, "csv"), MalformedRecords(given)
         self._has_header = given.flag("header")
         self._checks_header = not given.flag("enforceSchema", True)
         self._special_doubles = {

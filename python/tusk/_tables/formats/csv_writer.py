@@ -44,6 +44,8 @@ class CsvLines:
         self._schema = schema
         self._kernel_options = _kernel_options(options)
         self._binary_style = options.setting("binaryOutputStyle", "HEX_DISCRETE")
+        quotes_nulls = options.is_on("legacy.nullValueWrittenAsQuotedEmptyStringCsv")
+        self._null_is_empty = quotes_nulls and not options.get("nullValue")
 
     def header(self) -> pa.Array:
         return self._lines([pa.array([name]) for name in self._schema.names])
@@ -52,8 +54,11 @@ class CsvLines:
         return self._lines([self._printable(array) for array in columns.normalized(batch, self._schema).columns])
 
     def _printable(self, array: pa.Array) -> pa.Array:
-        if text_values.is_printed_by_kernels(array.type):
-            return array
+        if self._null_is_empty:
+            return self._texts(array).fill_null("")
+        return array if text_values.is_printed_by_kernels(array.type) else self._texts(array)
+
+    def _texts(self, array: pa.Array) -> pa.Array:
         if array.type == pa.binary():
             return columns.mapped(array, binary_style(self._binary_style), pa.string())
         return text_values.texts_of(array, self._times)

@@ -23,6 +23,7 @@ from tusk._tables.formats.text_format import lines_of
 from tusk._tables.formats.time_columns import Times, is_time
 
 EXTENDED_BOOLEANS = "hive.lazysimple.extended_boolean_literal"  # A table's option, and a setting below spark.sql.
+RECORD_DELIMITER = "textinputformat.record.delimiter"  # A table's option, and a key of Hadoop.
 _SHORT_BOOLEANS = {"true": "^[1tT]$", "false": "^[0fF]$"}
 _DAY = r"^\d{4}-\d\d?-\d\d?"
 _DEEPER_SEPARATORS = "\x04\x05\x06\x07\x08"
@@ -72,6 +73,7 @@ class HiveTextFormat(Format):
         self._has_short_booleans = is_delimited and (
             is_true(given.get(EXTENDED_BOOLEANS)) or given.is_on(EXTENDED_BOOLEANS)
         )
+        self._line_end = given.get(RECORD_DELIMITER) or None
         self._header_lines = int(given.number("skip.header.line.count", 0))
         self._footer_lines = int(given.number("skip.footer.line.count", 0))
         if min(self._header_lines, self._footer_lines) < 0:
@@ -84,7 +86,7 @@ class HiveTextFormat(Format):
         self._written_times = Times(Options(pattern, {}))
 
     def is_splittable(self, uri: str) -> bool:
-        return not (self._header_lines or self._footer_lines or streams.is_compressed(uri))
+        return not (self._header_lines or self._footer_lines) and streams.can_split_lines(uri, self._line_end)
 
     def infer(self, splits: Sequence[Split], run: RunOnSplits) -> T.StructType:
         raise analysis_error("UNABLE_TO_INFER_SCHEMA", "Hive's delimited text needs a list of columns.")
@@ -158,7 +160,7 @@ class HiveTextFormat(Format):
     def _stored_lines(self, split: Split) -> Iterator[pa.Array]:
         """Leaves out the footer."""
         held = pa.array([], pa.string())
-        for block in lines_of(split, None):
+        for block in lines_of(split, self._line_end):
             lines = pa.concat_arrays([held, block]) if len(held) else block
             end = max(len(lines) - self._footer_lines, 0)
             held = lines[end:]
@@ -204,6 +206,8 @@ class HiveTextFormat(Format):
 
     def check_writable(self, schema: T.StructType) -> None:
         self.check_readable(schema)
+        if self._line_end not in (None, "\n"):
+            raise refusal(f"Writing a table with the property {RECORD_DELIMITER}")
         self.extension()
 
     def extension(self) -> str:

@@ -43,7 +43,7 @@ class JsonFormat(RecordFormat):
         super().__init__(options, settings)
         self._given = given = Options(self.options, self.settings)
         given.refuse("singleVariantColumn", "explodeEmbeddedArray")
-        self._parser, self._times, self._malformed = JsonParser(given), Times(given), MalformedRecords(given)
+        self._parser, self._times, self._malformed = JsonParser(given), Times(given, "json"), MalformedRecords(given)
         self._inference = json_inference.Inference(given, self._times)
         self._is_multiline, self._separator = given.flag("multiLine"), given.line_separator()
         self._encoding = given.encoding()

@@ -19,9 +19,10 @@ from google.protobuf.unknown_fields import UnknownFieldSet
 from pyspark.sql import types as T
 
 from tusk._client.errors import refusal
-from tusk._java.time_zones import machine_zone
+from tusk._java import system_properties
+from tusk._java.time_zones import configured_zone, machine_zone
 from tusk._tables.formats import columns, streams, typed_files, zone_offsets
-from tusk._tables.formats.base import FileWriter, Format, RunOnSplits, Split
+from tusk._tables.formats.base import ORC_BY_POSITION, FileWriter, Format, RunOnSplits, Split
 from tusk._tables.formats.options import Options
 from tusk._tables.formats.time_columns import INSTANT, WALL_CLOCK
 
@@ -31,9 +32,9 @@ _CODECS = ("none", "snappy", "zlib", "zstd", "lz4")
 _FOOTER, _TYPES, _PRECISION = 2, 4, 5
 
 
-def _machine_zone() -> tzinfo | None:
-    """Returns None for UTC."""
-    zone = machine_zone()
+def _machine_zone(settings: Mapping[str, str]) -> tzinfo | None:
+    """Returns None for UTC. -Duser.timezone takes the place of the machine's zone."""
+    zone = configured_zone(settings.get(system_properties.ZONE, "")) or machine_zone()
     return None if zone.utcoffset(None) == timezone.utc.utcoffset(None) else zone
 
 
@@ -140,7 +141,7 @@ class OrcFormat(Format):
         columns.check_types("ORC", schema, columns.SCALARS | columns.NESTED, frozenset({"void", "variant"}))
 
     def read(self, split: Split, schema: T.StructType, wanted: Sequence[int]) -> Iterator[pa.RecordBatch]:
-        target, zone = columns.arrow_schema(schema, wanted), _machine_zone()
+        target, zone = columns.arrow_schema(schema, wanted), _machine_zone(self.settings)
 
         def convert(array: pa.Array, kind: pa.DataType) -> pa.Array:
             source = array.type
@@ -162,7 +163,7 @@ class OrcFormat(Format):
             return
         with self._opened(split) as orc, typed_files.refusing_mismatches(split.uri):
             stored = orc.schema.names
-            if all(name.startswith("_col") for name in stored):  # Hive wrote no names, so the positions count.
+            if self._given.flag(ORC_BY_POSITION) or all(name.startswith("_col") for name in stored):  # Hive wrote these.
                 names = [stored[index] if index < len(stored) else None for index in wanted]
             else:
                 names = typed_files.stored_names(target, stored, self._case_sensitive)
@@ -188,12 +189,12 @@ class OrcFormat(Format):
         return ".orc" if self._codec() == "none" else f".{self._codec()}.orc"
 
     def writer(self, stream: BinaryIO, schema: T.StructType) -> FileWriter:
-        return _Writer(stream, columns.arrow_schema(schema), self._codec())
+        return _Writer(stream, columns.arrow_schema(schema), self._codec(), _machine_zone(self.settings))
 
 
 class _Writer:
-    def __init__(self, stream: BinaryIO, schema: pa.Schema, codec: str) -> None:
-        self._stream, self._zone = stream, _machine_zone()
+    def __init__(self, stream: BinaryIO, schema: pa.Schema, codec: str, zone: tzinfo | None) -> None:
+        self._stream, self._zone = stream, zone
         self._schema, self._stored = schema, pa.schema(list(map(_stored_field, schema)))
         self._writer = pyarrow.orc.ORCWriter(
             stream, compression=codec.replace("none", "uncompressed"), stripe_size=16 << 20

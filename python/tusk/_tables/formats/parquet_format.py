@@ -15,7 +15,7 @@ from pyspark.sql import types as T
 from tusk._client.errors import analysis_error, refusal
 from tusk._fs import file_systems
 from tusk._tables import task_limits
-from tusk._tables.formats import columns, parquet_chunks, parquet_footers, streams, typed_files, udts
+from tusk._tables.formats import columns, parquet_chunks, parquet_fields, parquet_footers, streams, typed_files, udts
 from tusk._tables.formats.base import FileWriter, Format, RunOnSplits, Split
 from tusk._tables.formats.options import Options
 
@@ -87,11 +87,23 @@ class ParquetFormat(Format):
         notes = parquet.metadata.metadata or {}
         if b"org.apache.spark.version" in notes:
             return notes[b"org.apache.spark.version"] < b"3" or any(b"spark.legacy" in key for key in notes)
-        modes = (
-            self._given.text(name, self._given.setting(f"parquet.{name}InRead", "CORRECTED"))
+        return any(
+            self._given.text(name, "").upper() != "CORRECTED"
+            if self._given.get(name)
+            else typed_files.rebases(self._given, f"parquet.{name}InRead")
             for name in ("datetimeRebaseMode", "int96RebaseMode")
         )
-        return any(mode.upper() != "CORRECTED" for mode in modes)
+
+    def _check_int96(self, parquet: pq.ParquetFile, names: Sequence[str | None], uri: str) -> None:
+        """With this key, Spark moves the INT96 of writers such as Impala from the session's zone to UTC."""
+        if self._given.is_on("parquet.int96TimestampConversion") and self._given.setting("session.timeZone", "") != "UTC":
+            leaves = zip(parquet.reader.column_paths, parquet.schema)
+            has_int96 = any(path[0] in names and leaf.physical_type == "INT96" for path, leaf in leaves)
+            if has_int96 and not (parquet.metadata.created_by or "").startswith("parquet-mr"):
+                raise refusal(f"The setting spark.sql.parquet.int96TimestampConversion=true, for {uri},")
+
+    def finds_by_id(self, schema: T.StructType) -> bool:
+        return self._given.is_on("parquet.fieldId.read.enabled") and parquet_fields.has_ids(schema)
 
     def footer(self, split: Split, target: pa.Schema) -> parquet_footers.Footer:
         with self._opened(split) as parquet:
@@ -109,6 +121,11 @@ class ParquetFormat(Format):
 
             try:
                 names = typed_files.stored_names(target, parquet.schema_arrow.names, self._case_sensitive)
+                if self.finds_by_id(schema):
+                    fields = [schema[index] for index in wanted]
+                    may_lack_ids = self._given.is_on("parquet.fieldId.read.ignoreMissing")
+                    names = parquet_fields.names_by_id(fields, names, parquet.schema_arrow, may_lack_ids, split.uri)
+                self._check_int96(parquet, names, split.uri)
                 for batch in _batches(parquet, split, [name for name in dict.fromkeys(names) if name is not None]):
                     yield typed_files.fitted(batch, names, target, self._case_sensitive, convert)
             except columns.Mismatch as mismatch:
@@ -126,8 +143,6 @@ class ParquetFormat(Format):
         self._given.refuse(*(key for key in self.options if key.startswith("parquet.") and key not in known))
         if any(kind == T.StructType() for kind in columns.types_within(schema)):
             raise analysis_error("EMPTY_SCHEMA_NOT_SUPPORTED_FOR_DATASOURCE", "Parquet cannot hold an empty schema.")
-        if self._given.is_on("parquet.writeLegacyFormat"):
-            raise refusal("spark.sql.parquet.writeLegacyFormat")
         self._codec()
 
     def extension(self) -> str:
@@ -137,7 +152,7 @@ class ParquetFormat(Format):
         most = task_limits.buffer_bytes()  # In memory, before encoding.
         group_bytes = min(int(self._given.number("parquet.block.size", most)), most)
         if self._written is None or self._written.source is not schema:
-            self._written = _WrittenSchema(schema)
+            self._written = _WrittenSchema(schema, self._given)
         codec = self._codec().removesuffix("_raw")
         return _Writer(stream, self._written, codec, group_bytes, self._given.flag(CHECKSUMS))
 
@@ -192,19 +207,25 @@ def _leaves_with_statistics(schema: pa.Schema) -> list[str]:
 class _WrittenSchema:
     """Making it costs as much as writing a small file, so the files of a task share it."""
 
-    def __init__(self, source: T.StructType) -> None:
+    def __init__(self, source: T.StructType, given: Options) -> None:
         self.source = source
         self.arrow = columns.arrow_schema(source)
+        with_ids = given.is_on("parquet.fieldId.write.enabled", True) and parquet_fields.has_ids(source)
+        in_millis = given.setting("parquet.outputTimestampType", "INT96").upper() == "TIMESTAMP_MILLIS"
+        self.in_file = self.arrow
+        if with_ids or in_millis:
+            self.in_file = parquet_fields.written_fields(source, self.arrow, with_ids, in_millis)
+        self.rebases = any(typed_files.rebases(given, f"parquet.{kind}RebaseModeInWrite") for kind in ("datetime", "int96"))
         self.json = source.toNullable().json()
         self.leaves_with_statistics = _leaves_with_statistics(self.arrow)
 
 
 class _Writer:
     def __init__(self, stream: BinaryIO, schema: _WrittenSchema, codec: str, group_bytes: int, checksums: bool) -> None:
-        self._stream, self._schema, self._group_bytes = stream, schema.arrow, group_bytes
+        self._stream, self._schema, self._group_bytes = stream, schema, group_bytes
         self._writer = pq.ParquetWriter(
             stream,
-            self._schema,
+            schema.in_file,
             compression=codec,
             store_schema=False,
             store_decimal_as_integer=True,
@@ -217,7 +238,12 @@ class _Writer:
 
     def write(self, batch: pa.RecordBatch) -> None:
         if batch.num_rows:
-            self._batches.append(columns.normalized(batch, self._schema))
+            rows = columns.normalized(batch, self._schema.arrow)
+            if self._schema.rebases:
+                typed_files.check_written_calendar(rows)
+            if self._schema.in_file is not self._schema.arrow:
+                rows = parquet_fields.converted(rows, self._schema.in_file)
+            self._batches.append(rows)
             self._bytes += self._batches[-1].nbytes + 512 * batch.num_columns  # Even a tiny array costs that much.
         if self._bytes >= self._group_bytes:
             self._flush()

@@ -12,6 +12,7 @@ import pyarrow.compute as pc
 
 from tusk._client.errors import refusal
 from tusk._java.time_zones import configured_zone
+from tusk._properties import is_true
 from tusk._tables.formats import kernels, time_patterns, zone_offsets
 from tusk._tables.formats.columns import as_numpy, completed, long_scalar, only
 from tusk._tables.formats.options import Options, bad_option
@@ -54,7 +55,7 @@ def _print_common(micros: pa.Array, parts: list[str], zone: dt.tzinfo) -> pa.Arr
 
 
 class Times:
-    def __init__(self, options: Options) -> None:
+    def __init__(self, options: Options, format: str = "") -> None:
         options.refuse_other_than("locale", "en-us", "en", "us")
         name = options.text("timeZone", options.setting("session.timeZone", "UTC"))
         zone = configured_zone(name)
@@ -64,7 +65,8 @@ class Times:
         names = {pa.date32(): "dateFormat", INSTANT: "timestampFormat", WALL_CLOCK: "timestampNTZFormat"}
         self.patterns = {kind: options.get(name) for kind, name in names.items()}
         fallback = "enableDateTimeParsingFallback"
-        self._fallback = None if options.get(fallback) is None else options.flag(fallback)
+        of_session = options.setting(f"legacy.{format}.{fallback}", "")
+        self._fallback = options.flag(fallback, is_true(of_session)) if of_session or options.get(fallback) else None
         self._is_legacy = options.setting("legacy.timeParserPolicy", "").upper() == "LEGACY"
         self._infers_wall_clock = options.setting("timestampType", "").upper() == "TIMESTAMP_NTZ"
 

@@ -200,5 +200,19 @@ def check_calendar(array: pa.Array, uri: str) -> None:
             raise refusal(f"A date before 1582-10-15 or a timestamp before 1900 in the hybrid calendar of {uri}")
 
 
+def rebases(given: Options, key: str) -> bool:
+    """Whether a key such as parquet.int96RebaseModeInWrite, or its older name, asks for more than today's calendar."""
+    return given.setting(key, given.setting(f"legacy.{key}", "CORRECTED")).upper() != "CORRECTED"
+
+
+def check_written_calendar(batch: pa.RecordBatch) -> None:
+    def check(array: pa.Array, kind: pa.DataType) -> pa.Array:
+        check_calendar(array, "a RebaseModeInWrite other than CORRECTED")
+        return array
+
+    for array in batch.columns:
+        columns.conformed(array, array.type, check)
+
+
 def not_of_format(uri: str, label: str, why: object) -> Exception:
     return streams.unreadable(uri, f"It is no valid {label} file: {why}", "FAILED_READ_FILE.CANNOT_READ_FILE_FOOTER")

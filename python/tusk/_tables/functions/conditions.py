@@ -52,6 +52,8 @@ def _hive_operands(c: Call) -> list[Expr]:
 
 def _without_ansi(c: Call, arg: Expr, other: T.DataType) -> Expr:
     """A string takes the other side's type, and a boolean can equal a number."""
+    if arg.type == D.STRING and isinstance(other, D.DATETIMES):
+        c.settings.require("comparisons of times with strings")
     if arg.type == D.STRING and not isinstance(other, (T.NullType, *D.NESTED, *D.INTERVALS)):
         return c.cast(arg, D.DOUBLE if isinstance(other, T.DecimalType) else other)
     if arg.type == D.BOOLEAN and isinstance(other, T.NumericType) and c.name in ("=", "==", "!=", "<=>"):

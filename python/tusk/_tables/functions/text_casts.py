@@ -113,6 +113,8 @@ def to_string(c: Call, expr: Expr) -> Expr:
                 ELSE length(ltrim('-0.', $1)) + 1 - length(ltrim('-', $1)) END END"""
         text = sail_cast(expr, D.STRING)
         return c.sql(java, expr, text, c.sql("trim('-0', replace(substring_index($0, 'e', 1), '.', ''))", text))
+    if isinstance(expr.type, D.NESTED):
+        c.settings.require("casts of nested values to strings")
     if isinstance(expr.type, (*D.NESTED, *D.INTERVALS)):
         as_text = partial(nested_texts.texts_of, expr.type, c.settings.zone)
         return c.vectorized(as_text, D.STRING, _with_months_as_numbers(c, expr))

@@ -11,10 +11,22 @@ from typing import Any
 from tusk._client.errors import analysis_error
 from tusk._driver.settings import S3_PREFIX
 from tusk._properties import is_true
-from tusk._tables.formats.hive_text_format import EXTENDED_BOOLEANS
+from tusk._tables.catalog.other_catalogs import METASTORE_KEYS
+from tusk._tables.formats.base import ORC_BY_POSITION
+from tusk._tables.formats.hive_text_format import EXTENDED_BOOLEANS, RECORD_DELIMITER
+from tusk._tables.hadoop_keys import RECURSIVE_KEYS, WAREHOUSE
 from tusk._tables.hive.messages import unsupported, warn
+from tusk._tables.settings import ZONE_KEY, Settings
+from tusk._tables.unsupported_settings import OF_HADOOP
 
-WAREHOUSE = "hive.metastore.warehouse.dir"
+_AS_SPARKS = {
+    EXTENDED_BOOLEANS: f"spark.sql.{EXTENDED_BOOLEANS}",  # Formats see only the keys of spark.sql.
+    "hive.groupby.position.alias": "spark.sql.groupByOrdinal",
+    "hive.local.time.zone": ZONE_KEY,
+    "hive.orderby.position.alias": "spark.sql.orderByOrdinal",
+}
+# Tables look these up, and obey or refuse them.
+_OF_TABLES = {*OF_HADOOP, *METASTORE_KEYS, *RECURSIVE_KEYS, RECORD_DELIMITER, ORC_BY_POSITION}
 _DEFAULTS = {  # These have an effect.
     "hive.cli.errors.ignore": "false",
     "hive.cli.print.current.db": "false",
@@ -29,8 +41,9 @@ _DEFAULTS = {  # These have an effect.
 }
 _HARMLESS = re.compile(  # They tune Hive's engines, or permit what is always permitted here.
     r"hive\.(auto\.convert|cbo|compactor|compute|enforce|exec\.max|exec\.mode\.local|exec\.parallel|fetch|map\.aggr"
+    r"|mapred\.supports\.subdirectories|supports\.subdirectories"
     r"|mapjoin|merge|optimize|root\.logger|stats|support\.concurrency|tez|txn|vectorized)\b.*"
-    r"|hive\.mapred\.mode=nonstrict|hive\.strict\..*=false|hive\.\w+\.position\.alias=true"
+    r"|hive\.mapred\.mode=nonstrict|hive\.strict\..*=false|hive\.groupby\.orderby\.position\.alias=.*"
     r"|(mapred\.reduce\.tasks|mapreduce\.job\.reduces)=-?1"
 )
 _OF_HADOOP = tuple("hive. mapred. mapreduce. tez. yarn. dfs. fs. io. orc. parquet. avro. textinputformat.".split())
@@ -38,11 +51,13 @@ _VARIABLE = re.compile(r"\$\{([^}$ ]+)\}")
 
 
 class Configuration:
-    def __init__(self, spark_conf: Any, warehouse: str) -> None:
+    def __init__(self, spark_conf: Any, settings: Settings) -> None:
         self._spark_conf = spark_conf
+        self._before: dict[str, str | None] = {}  # What SET has replaced in the session's keys.
+        of_site = settings.hadoop_keys.of_hive_site
         self._defaults = {
-            **_DEFAULTS,
-            WAREHOUSE: warehouse,
+            **{key: of_site.get(key, value).strip() for key, value in _DEFAULTS.items()},
+            WAREHOUSE: settings["spark.sql.warehouse.dir"],
             "system:java.io.tmpdir": tempfile.gettempdir(),
             "system:user.dir": os.getcwd(),
             "system:user.home": os.path.expanduser("~"),
@@ -52,11 +67,15 @@ class Configuration:
         except (KeyError, OSError):
             pass  # The account has no name.
         self.values = dict(self._defaults)  # Variables have the prefix hivevar:.
+        for key in _AS_SPARKS.keys() & of_site.keys():
+            self.set(key, of_site[key].strip())
+        self._before.clear()
 
     def reset(self) -> None:
         variables = {key: value for key, value in self.values.items() if key.startswith("hivevar:")}
         self.values = {**self._defaults, **variables}
-        self.set(EXTENDED_BOOLEANS, _DEFAULTS[EXTENDED_BOOLEANS])
+        while self._before:
+            self._spark_conf.set(*self._before.popitem())
 
     def is_on(self, key: str) -> bool:
         return is_true(self.values[key])
@@ -79,11 +98,16 @@ class Configuration:
         is_known = key in self._defaults or _HARMLESS.fullmatch(f"{key}={value}".lower())
         if key.startswith(("spark.sql.", S3_PREFIX)):
             self._spark_conf.set(key, value)
-        elif key == EXTENDED_BOOLEANS:  # Formats see only the keys of spark.sql.
-            self._spark_conf.set(f"spark.sql.{key}", value)
+        elif key in _AS_SPARKS or key in _OF_TABLES:
+            self._pass_on(_AS_SPARKS.get(key, key), None if (key, value) == ("hive.local.time.zone", "LOCAL") else value)
         elif key.startswith((*_OF_HADOOP, "spark.")) and not is_known:
+            self._spark_conf.set(key, value)  # It refuses a protection that is lacking.
             warn(f"{key} has no effect in tusk hive")
         self.values[key] = value
+
+    def _pass_on(self, key: str, value: str | None) -> None:
+        self._before.setdefault(key, self._spark_conf.get(key, None))
+        self._spark_conf.set(key, value)
 
     def substituted(self, text: str) -> str:
         """As in Hive, a variable that is not set stays as it is written."""

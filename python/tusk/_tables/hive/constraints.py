@@ -1,17 +1,15 @@
-"""Constraints with DISABLE. Hive does not enforce them, so each is only recorded, as a property of its table."""
+"""Constraints, each of which is a property of its table. As in Hive, those with DISABLE are only recorded."""
 
 from __future__ import annotations
-
-import itertools
 
 from pyspark.sql import types as T
 
 from tusk._client.errors import analysis_error
+from tusk._tables.catalog import not_null
 from tusk._tables.catalog.clauses import ClauseParser
 from tusk._tables.catalog.store import Table
-from tusk._tables.hive.messages import unsupported, warn
+from tusk._tables.hive.messages import unsupported
 
-_PREFIX = "tusk.constraint."
 _OF_TABLE = ("PRIMARY KEY", "FOREIGN KEY", "UNIQUE", "CHECK")
 _OF_COLUMN = ("PRIMARY KEY", "REFERENCES", "UNIQUE", "CHECK", "NOT NULL")
 
@@ -31,7 +29,7 @@ class Constraints(ClauseParser):
 
     def drop_constraint(self, table: Table) -> None:
         name = self.identifier().lower()
-        if not table.properties.pop(_PREFIX + name, None):
+        if not table.properties.pop(not_null.CONSTRAINT + name, None):
             raise analysis_error("", f"{table.name} has no constraint {name}. See SHOW TBLPROPERTIES.")
 
     def _add_column(self, table: Table) -> None:
@@ -40,9 +38,6 @@ class Constraints(ClauseParser):
         while any(map(self.sees, ("COMMENT", "CONSTRAINT", *_OF_COLUMN))):
             if self.accept("COMMENT"):
                 field.metadata = {"comment": self.string()}
-            elif not self.sees("NOT NULL DISABLE") and self.accept("NOT NULL"):
-                self.accept("ENABLE")
-                warn(f"NOT NULL is not enforced for the column {field.name}")
             else:
                 name = self.identifier() if self.accept("CONSTRAINT") else ""
                 self._constraint(table, name, field.name)
@@ -60,15 +55,17 @@ class Constraints(ClauseParser):
             self.expect("REFERENCES")
         if kind in ("FOREIGN KEY", "REFERENCES"):
             self._check_reference(table)
-        if not self.accept("DISABLE NOVALIDATE", "DISABLE", "NOT ENFORCED"):
+        is_enforced = not self.accept("DISABLE NOVALIDATE", "DISABLE", "NOT ENFORCED")
+        if is_enforced and kind != "NOT NULL":
             raise unsupported(f"Enforcing {kind}", "End the constraint with DISABLE NOVALIDATE")
+        if is_enforced:
+            self.accept("ENABLE NOVALIDATE", "ENABLE", "ENFORCED")
         self.accept("RELY", "NORELY")
-        unused = (str(number) for number in itertools.count(1) if f"{_PREFIX}{number}" not in table.properties)
-        key = _PREFIX + (name.lower() or next(unused))
+        key = not_null.constraint_key(table, name)
         if key in table.properties:
             raise analysis_error("", f"{table.name} already has the constraint {name}. Choose another name.")
         text = self.text[start : self.peek().start]
-        table.properties[key] = " ".join(f"{column} {text}".split())
+        table.properties[key] = not_null.text_for(column) if is_enforced else " ".join(f"{column} {text}".split())
 
     def _check_reference(self, table: Table) -> None:
         parts = self.dotted_name()

@@ -50,6 +50,7 @@ def _add_empty_buckets(folder: str, count: int) -> None:
 
 class HiveSession(Session):
     catalog: HiveCatalog
+    is_hive = True
 
     def __init__(self, *arguments: Any) -> None:
         super().__init__(*arguments)
@@ -57,7 +58,7 @@ class HiveSession(Session):
         for key, value in HIVE_RULES.items():
             self.conf.set(key, value)
         self.catalog = HiveCatalog(self)
-        self.hive_conf = Configuration(self.conf, self.settings["spark.sql.warehouse.dir"])
+        self.hive_conf = Configuration(self.conf, self.settings)
         self.macros: dict[str, Macro] = {}
         self.added_files: list[str] = []  # The URIs of ADD FILE.
 

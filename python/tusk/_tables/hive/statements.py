@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+import re
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
@@ -24,6 +25,10 @@ from tusk._tables.syntax import tree
 
 _DESCRIPTION = ["col_name", "data_type", "comment"]
 _DATABASE = ["db_name", "comment", "location", "owner_name", "owner_type", "parameters"]
+_USES = {  # As unsupported_settings.py names them.
+    "sorting in hive": re.compile(r"\b(ORDER|SORT|CLUSTER)\s+BY\b", re.IGNORECASE),
+    "quoted names in hive": re.compile("`"),
+}
 
 
 class Result(NamedTuple):
@@ -34,6 +39,8 @@ class Result(NamedTuple):
 @as_statement_failure()
 def run_statement(session: HiveSession, text: str) -> Result:
     session.catalog.forget_listings()
+    session.settings.require_for_sql(text)
+    session.settings.require(*(use for use, pattern in _USES.items() if pattern.search(text)))
     return _HiveStatements(session, text).result() or Result()
 
 

@@ -12,10 +12,12 @@ from tusk._properties import is_true
 from tusk._tables.catalog.definitions import DELIMITERS
 from tusk._tables.catalog.store import Table
 from tusk._tables.formats import format_of
-from tusk._tables.formats.hive_text_format import EXTENDED_BOOLEANS
+from tusk._tables.formats.base import ORC_BY_POSITION
+from tusk._tables.formats.hive_text_format import EXTENDED_BOOLEANS, RECORD_DELIMITER
 from tusk._tables.hive import avro_schemas
 from tusk._tables.hive.messages import unsupported, warn
 from tusk._tables.plan import data_types as D
+from tusk._tables.unsupported_settings import ENCRYPTING, OF_HADOOP
 
 
 class Classes(NamedTuple):
@@ -65,13 +67,17 @@ _FILE_FORMATS = {
     "parquet": "parquet",
     "avro": "avro",
 }
-_OF_LINES = ("skip.header.line.count", "skip.footer.line.count", "serialization.encoding", "timestamp.formats")
+_OF_LINES = (
+    *("skip.header.line.count", "skip.footer.line.count", "serialization.encoding", "timestamp.formats"),
+    RECORD_DELIMITER,
+)
 _OPTIONS = {  # The prefixes of the properties that each format reads, or refuses by itself.
     "hive-text": (*_OF_LINES, *DELIMITERS.values(), "colelction.delim", "serialization.", EXTENDED_BOOLEANS),
     "hive-csv": (*_OF_LINES, "separatorchar", "quotechar", "escapechar"),
     "hive-json": _OF_LINES,
     "hive-regex": (*_OF_LINES, "input.regex", "output.format.string"),
     "avro": avro_schemas.KEYS,
+    "orc": (ORC_BY_POSITION,),
     _OPENX: (*_OF_LINES, "ignore.malformed.json", "mapping."),
 }
 _OPTIONS["hive-sequence"] = _OPTIONS["hive-text"]
@@ -123,9 +129,9 @@ def apply_properties(table: Table, properties: Mapping[str, str], of_serde: bool
     known = _OPTIONS.get(table.options.get("serde", "")) or _OPTIONS.get(table.format, ())
     for name, value in properties.items():
         key = name.lower()
-        if key in _REFUSED:
+        if key in _REFUSED or key.startswith(ENCRYPTING):
             raise unsupported(f"The property {name}", "Leave it out")
-        if key.startswith(known):
+        if key.startswith(known) or name in OF_HADOOP:  # A read or a write refuses these where they matter.
             table.options[key] = value
         elif _CODECS.get(key) == table.format:
             table.options["compression"] = value

@@ -55,6 +55,7 @@ class Script:
         session = resolver.session
         if not session.settings.is_hive_session:
             raise analysis_error("", "This view runs a TRANSFORM script. Read it with hive.")
+        session.settings.require("TRANSFORM")
         zone = session.settings.zone
         folder = session.scratch.new_folder(session)
         file_systems.make_folders(folder)

@@ -100,7 +100,10 @@ class OwnFunctionCall(Expression):
 class ClientExpressions:
     """`frame_of` finds a DataFrame's Frame by the client's number, and `plan_of` the plan of a subquery."""
 
-    def __init__(self, frame_of: Callable[[int], Any], plan_of: Callable[[int], Any]) -> None:
+    def __init__(
+        self, frame_of: Callable[[int], Any], plan_of: Callable[[int], Any], check_sql: Callable[[str], None]
+    ) -> None:
+        self._check_sql = check_sql
         self._frame_of, self._plan_of = frame_of, plan_of
 
     def all(self, messages: Iterable[Any]) -> tuple[Syntax, ...]:
@@ -154,6 +157,7 @@ class ClientExpressions:
         return tree.NamedArgument(message.key, self.one(message.value))
 
     def _expression_string(self, message: Any) -> Syntax:
+        self._check_sql(message.expression)
         return parse_expression(message.expression)
 
     def _alias(self, message: Any) -> Syntax:

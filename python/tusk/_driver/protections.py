@@ -1,0 +1,78 @@
+"""Refuses the keys that ask for a protection which the program would not get."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+from collections.abc import Mapping
+
+from tusk._installation import configuration_folder, home, reachable_cluster
+from tusk._properties import is_true
+from tusk.errors import SparkException
+
+_SECURE, _ENCRYPTED = "tusk.security.enabled", "tusk.security.encryption"
+_OFF = ("", "false")
+# What the cluster must have for each key, and the values that ask for nothing. A local master uses no network.
+_OF_CLUSTER = {
+    "spark.authenticate": (_SECURE, _OFF),
+    "spark.acls.enable": (_SECURE, _OFF),
+    "spark.ui.acls.enable": (_SECURE, _OFF),
+    "spark.authenticate.enableSaslEncryption": (_ENCRYPTED, _OFF),
+    "spark.network.crypto.enabled": (_ENCRYPTED, _OFF),
+    "spark.network.sasl.serverAlwaysEncrypt": (_ENCRYPTED, _OFF),
+    "spark.ssl.rpc.enabled": (_ENCRYPTED, _OFF),
+    "mapreduce.shuffle.ssl.enabled": (_ENCRYPTED, _OFF),
+}
+# These also concern a local master, which may use the DFS.
+_OF_DFS = {
+    "dfs.encrypt.data.transfer": (_ENCRYPTED, _OFF),
+    "dfs.data.transfer.protection": (_ENCRYPTED, ("", "authentication")),
+    "hadoop.rpc.protection": (_ENCRYPTED, ("", "authentication")),
+}
+_OF_DISKS = ("spark.io.encryption.enabled", "mapreduce.job.encrypted-intermediate-data")
+_SSL, _SSL_OF_PAGE, _FILTERS = "spark.ssl.enabled", "spark.ssl.ui.enabled", "spark.ui.filters"
+_KEYS = {*_OF_CLUSTER, *_OF_DFS, *_OF_DISKS, _SSL, _SSL_OF_PAGE, _FILTERS}
+_MODES = {_SECURE: "a secure cluster", _ENCRYPTED: "an encrypted cluster"}
+
+
+def is_protection(key: str) -> bool:
+    return key.removeprefix("spark.hadoop.") in _KEYS
+
+
+def _cluster_has(key: str) -> bool:
+    command = [os.path.join(home(), "bin/tusk"), "getconf", "-confKey", key]
+    variables = {**os.environ, "TUSK_CONF_DIR": reachable_cluster() or configuration_folder()}
+    return is_true(subprocess.run(command, env=variables, capture_output=True, text=True).stdout)
+
+
+def check(conf: Mapping[str, str], added: Mapping[str, str] | None = None) -> None:
+    """`conf` is what the context starts with, and `added` what the program sets later."""
+    pairs = {**conf, **(added or {})}.items()
+    given = {key.removeprefix("spark.hadoop."): value.strip().lower() for key, value in pairs if is_protection(key)}
+    if not given:
+        return
+    for key in _OF_DISKS:
+        if given.get(key, "") not in _OFF:
+            raise SparkException(
+                f"{key}={given[key]} cannot be obeyed, since Tusk writes shuffles, spills and caches unencrypted: "
+                "encrypt the local disks, and remove the key"
+            )
+    on_cluster = conf.get("spark.master") == "yarn"
+    needs = {**(_OF_CLUSTER if on_cluster else {}), **(_OF_DFS if reachable_cluster() else {})}
+    for key, (mode, harmless) in needs.items():
+        if given.get(key, "") not in harmless and not _cluster_has(mode):
+            raise SparkException(
+                f"{key}={given[key]} needs {_MODES[mode]}, and this one lacks {mode}=true: "
+                "see docs/operations/security.md, or remove the key"
+            )
+    if is_true(conf.get("spark.ui.enabled", "true")):
+        _check_page(given, on_cluster)
+
+
+def _check_page(given: Mapping[str, str], on_cluster: bool) -> None:
+    cure = "start the program with spark.ui.enabled=false, or remove the key"
+    key = _SSL_OF_PAGE if _SSL_OF_PAGE in given else _SSL
+    if given.get(key, "") not in _OFF and not (on_cluster and _cluster_has(_ENCRYPTED)):
+        raise SparkException(f"{key}={given[key]} needs an encrypted cluster for the job's page: {cure}")
+    if given.get(_FILTERS) and on_cluster and not _cluster_has(_SECURE):
+        raise SparkException(f"{_FILTERS} names Java code, so the job's page would be open to all: {cure}")

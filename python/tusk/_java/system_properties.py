@@ -1,0 +1,42 @@
+"""The -Dname=value among the options that Spark would start its JVM with."""
+
+from __future__ import annotations
+
+import functools
+import os
+import re
+from collections.abc import Mapping
+
+# SparkContext.setSystemProperty sets these. Those of Spark are defaults of every later SparkConf.
+SET_BY_PROGRAM: dict[str, str] = {}
+ZONE = "user.timezone"
+_WORD = re.compile(r"""(?:"[^"]*"|'[^']*'|\S)+""")
+
+
+@functools.lru_cache(16)
+def _parsed(options: str) -> dict[str, str]:
+    words = (re.sub(r"""(["'])(.*?)\1""", r"\2", word) for word in _WORD.findall(options))
+    pairs = (word.removeprefix("-D").partition("=") for word in words if word.startswith("-D"))
+    return {name: value for name, _, value in pairs}
+
+
+def of_options(keys: Mapping[str, str], role: str = "driver") -> dict[str, str]:
+    """Returns the properties in Spark's keys for a "driver" or an "executor"."""
+    return _parsed(" ".join(keys.get(f"spark.{role}.{kind}JavaOptions", "") for kind in ("default", "extra")))
+
+
+def of_driver(keys: Mapping[str, str]) -> dict[str, str]:
+    """Also takes those in the variables of Java and Spark. As there, the last word on a property counts."""
+    before = " ".join(os.environ.get(name, "") for name in ("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "SPARK_SUBMIT_OPTS"))
+    return {**_parsed(before), **of_options(keys), **_parsed(os.environ.get("_JAVA_OPTIONS", "")), **SET_BY_PROGRAM}
+
+
+def zone_of_driver(keys: Mapping[str, str]) -> str:
+    """Returns "" for the machine's. Python's own datetimes keep that in any case, as in PySpark."""
+    return of_driver(keys).get(ZONE, "")
+
+
+def zone_of_tasks(keys: Mapping[str, str]) -> str:
+    """Under a local master they run in the driver's JVM."""
+    is_local = keys.get("spark.master", "").startswith("local")
+    return zone_of_driver(keys) if is_local else of_options(keys, "executor").get(ZONE, "")

@@ -1,0 +1,35 @@
+"""Refuses names that belong to a catalog other than Tusk's own, so that no table lands in the wrong warehouse."""
+
+from __future__ import annotations
+
+from tusk._client.errors import analysis_error, refusal
+from tusk._tables.settings import Settings
+
+CATALOG = "spark_catalog"
+# Delta's passes all tables of other formats on to Spark's own catalog.
+_OWN_CATALOG = ("builtin", "org.apache.spark.sql.delta.catalog.DeltaCatalog")
+_DATABASE_KEY = "javax.jdo.option.ConnectionURL"
+METASTORE_KEYS = ("hive.metastore.uris", "hive.metastore.client.factory.class", _DATABASE_KEY)
+
+
+def check_is_ours(settings: Settings, namespace: tuple[str, ...]) -> None:
+    """Takes the parts of a name that stand before the table's, or those of a database's name."""
+    first = namespace[0] if namespace else ""
+    if first.lower() != CATALOG:
+        if settings.get(f"spark.sql.catalog.{first}"):
+            raise refusal(f"The catalog that spark.sql.catalog.{first} names")
+        if (default := settings.get("spark.sql.defaultCatalog", CATALOG)).strip().lower() != CATALOG:
+            raise refusal(f"The catalog in spark.sql.defaultCatalog={default}")
+    if settings.get(f"spark.sql.catalog.{CATALOG}", "builtin").strip() not in _OWN_CATALOG:
+        raise refusal(f"The catalog that spark.sql.catalog.{CATALOG} names")
+    if settings.get("spark.sql.catalogImplementation") == "in-memory":
+        return
+    for key in METASTORE_KEYS:
+        value = settings.hadoop(key).strip()
+        is_embedded = value.startswith("jdbc:derby:") and not value.startswith("jdbc:derby://")
+        if value and not is_embedded:
+            text = (
+                f"{key} names a Hive metastore, which Tusk cannot use. To keep tables in Tusk's own warehouse instead, "
+                "remove the key from the settings or from hive-site.xml, or set spark.sql.catalogImplementation=in-memory."
+            )
+            raise analysis_error("", text)

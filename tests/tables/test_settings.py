@@ -1,0 +1,183 @@
+"""A setting that changes values or protects data is obeyed, or refused by the uses that it would change."""
+
+import datetime
+import json
+from pathlib import Path
+
+import pyarrow as pa
+import pyarrow.parquet as pq
+import pytest
+from pyspark.sql import functions as F
+from pyspark.sql import types as T
+from tusk._tables import unsupported_settings
+from tusk.errors import SparkException
+from variants import IS_HIVE, machine_zone, pinned
+
+pytestmark = pytest.mark.skipif(IS_HIVE, reason="hive_sheet.hql has Hive's keys")
+MOMENT = "timestamp_micros(-1500 + id)"
+
+
+def refused(key):
+    return pytest.raises(Exception, match=key.replace(".", r"\."))
+
+
+def one(spark, query):
+    return spark.sql(query).first()[0]
+
+
+@pytest.mark.parametrize(
+    "name, value, query",
+    [
+        ("ansi.doubleQuotedIdentifiers", "true", 'SELECT "id" FROM range(1)'),
+        ("icu.caseMappings.enabled", "false", "SELECT initcap('a')"),
+        ("json.enablePartialResults", "false", "SELECT from_json('{}', 'a int')"),
+        ("legacy.castComplexTypesToString.enabled", "true", "SELECT string(array(1))"),
+        ("legacy.createEmptyCollectionUsingStringType", "true", "SELECT array()"),
+        ("legacy.ctePrecedencePolicy", "LEGACY", "WITH a AS (WITH b AS (SELECT 1) SELECT * FROM b) SELECT * FROM a"),
+        ("legacy.decimal.retainFractionDigitsOnTruncate", "true", "SELECT 1::decimal(38,0) = 1::decimal(38,30)"),
+        ("legacy.disableMapKeyNormalization", "true", "SELECT map(-0D, 1)"),
+        ("legacy.exponentLiteralAsDecimal.enabled", "true", "SELECT 1e-3"),
+        ("legacy.followThreeValuedLogicInArrayExists", "false", "SELECT exists(array(1), x -> x > 0)"),
+        ("legacy.inSubqueryNullability", "true", "SELECT 1 IN (SELECT 1)"),
+        ("legacy.interval.enabled", "true", "SELECT current_date() - current_date()"),
+        ("legacy.literal.pickMinimumPrecision", "false", "SELECT 1.5 * 2"),
+        ("legacy.lpadRpadAlwaysReturnString", "true", "SELECT lpad(X'01', 2)"),
+        ("legacy.scalarSubqueryCountBugBehavior", "true", "SELECT (SELECT count(*) FROM range(1) WHERE id > a) FROM VALUES 1 t(a)"),
+        ("legacy.statisticalAggregate", "true", "SELECT stddev(1)"),
+        ("parser.escapedStringLiterals", "true", r"SELECT '\d'"),
+        ("parser.quotedRegexColumnNames", "true", "SELECT `i.` FROM range(1)"),
+    ],
+)
+def test_a_key_is_refused_only_by_what_it_would_change(spark, name, value, query):
+    with pinned(f"spark.sql.{name}", value):
+        assert one(spark, """SELECT sum(`id`) + length('"') FROM range(3)""") == 4
+        with refused(name):
+            spark.sql(query).collect()
+
+
+def test_every_key_of_spark_is_accepted_with_its_default_and_every_legacy_one_is_known(spark):
+    defaults = json.loads(Path(__file__).with_name("spark_keys.json").read_text())
+    legacy = {key for key in defaults if key.startswith("spark.sql.legacy.")}
+    assert legacy <= unsupported_settings.KNOWN_LEGACY
+    for key, rule in (*unsupported_settings.RULES.items(), *unsupported_settings.TEXT_RULES.items()):
+        if key.startswith("spark."):
+            assert (defaults[key] or "").lower() in ("", *rule.accepted.split()), key
+    with pinned("spark.sql.legacy.setCommandRejectsSparkCoreConfs", "false"):
+        assert one(spark, "SELECT 1") == 1
+    with pinned("spark.sql.legacy.ofALaterSpark", "true"), refused("ofALaterSpark"):
+        one(spark, "SELECT 1")
+
+
+def test_an_extension_that_may_mask_rows_is_refused(spark):
+    with pinned("spark.sql.extensions", "io.delta.sql.DeltaSparkSessionExtension"):
+        assert one(spark, "SELECT 1") == 1
+    with pinned("spark.sql.extensions", "com.example.Masking"), refused("com.example.Masking"):
+        one(spark, "SELECT 1")
+
+
+def test_numbers_need_not_be_positions(spark):
+    with pinned("spark.sql.groupByOrdinal", "false"), pinned("spark.sql.orderByOrdinal", "false"):
+        assert spark.sql("SELECT count(*) FROM range(3) GROUP BY 1").collect() == [(3,)]
+        assert spark.sql("SELECT -id, id FROM range(2) ORDER BY 1, id").collect() == [(0, 0), (-1, 1)]
+
+
+def test_the_zone_in_javas_options_is_the_default(spark, monkeypatch):
+    query = "SELECT hour(timestamp_seconds(0))"
+    with pinned("spark.sql.session.timeZone", None), machine_zone("America/Los_Angeles"):
+        monkeypatch.setenv("JAVA_TOOL_OPTIONS", "-Xmx1g -Duser.timezone=Europe/Paris")
+        assert one(spark, query) == 1
+        with pinned("spark.driver.defaultJavaOptions", "-Duser.timezone='Asia/Tokyo' -Da=b"):
+            assert (one(spark, query), spark.conf.get("spark.sql.session.timeZone")) == (9, "Asia/Tokyo")
+            with pinned("spark.driver.extraJavaOptions", "-Duser.timezone=UTC"):
+                assert one(spark, query) == 0
+
+
+@pytest.mark.parametrize("format, key", [("parquet", "parquet.encryption.footer.key"), ("orc", "orc.encrypt")])
+def test_no_plain_file_is_written_where_encryption_is_asked_for(spark, format, key):
+    rows = spark.range(1)
+    for name in key, f"spark.hadoop.{key}":
+        with pinned(name, "k1"):
+            rows.write.mode("overwrite").json("not-concerned")
+            with refused(key):
+                rows.write.format(format).save("plain")
+    hadoop = spark.sparkContext._jsc.hadoopConfiguration()
+    hadoop.set(key, "k1")
+    with refused(key):
+        rows.write.format(format).save("plain")
+    hadoop.unset(key)
+    rows.write.format(format).saveAsTable(f"open_{format}")
+    with refused(key):
+        rows.write.option(key, "k1").insertInto(f"open_{format}")
+    assert not Path("plain").exists()
+
+
+def test_a_running_context_refuses_protections_that_it_lacks(spark):
+    for key, value in ("spark.io.encryption.enabled", "true"), ("fs.permissions.umask-mode", "077"):
+        with pytest.raises(SparkException, match=key):
+            spark.conf.set(key, value)
+    with pytest.raises(SparkException, match="umask"):
+        spark.sparkContext._jsc.hadoopConfiguration().set("fs.permissions.umask-mode", "077")
+    with pytest.raises(SparkException, match="umask"):
+        spark.range(1).write.option("fs.permissions.umask-mode", "077").json("private")
+
+
+def test_patterns_redact_plans_and_settings(spark, capsys):
+    with pinned("spark.sql.redaction.string.regex", r"\d{4}-\d{4}"), pinned("spark.redaction.regex", "(?i)pin"):
+        spark.range(1).where(F.col("id").cast("string") == "1234-5678").explain(True)
+        assert spark.sql("SET my.PIN=7").first().value == "*********(redacted)"
+    plans = capsys.readouterr().out
+    assert "1234-5678" not in plans and "(redacted)" in plans
+
+
+def test_parquet_columns_are_found_by_their_ids(spark):
+    def schema(**ids):
+        return T.StructType([T.StructField(name, T.LongType(), True, {"parquet.field.id": ids[name]}) for name in ids])
+
+    spark.createDataFrame([(1, 2)], schema(a=1, b=2)).write.parquet("ids")
+    spark.range(1).write.parquet("no-ids")
+    assert spark.read.schema(schema(b=1, c=2, a=3)).parquet("ids").collect() == [(2, None, 1)]
+    with pinned("spark.sql.parquet.fieldId.read.enabled", "true"):
+        assert spark.read.schema(schema(b=1, c=2, a=3)).parquet("ids").collect() == [(1, 2, None)]
+        assert spark.read.parquet("no-ids").collect() == [(0,)]
+        with refused("ignoreMissing"):
+            spark.read.schema(schema(id=1)).parquet("no-ids").collect()
+
+
+def test_parquets_times_follow_their_keys(spark):
+    rows = spark.range(1).selectExpr(f"{MOMENT} AS t", f"map(1, array(named_struct('t', {MOMENT}))) AS m")
+    with pinned("spark.sql.parquet.outputTimestampType", "TIMESTAMP_MILLIS"):
+        rows.write.parquet("millis")
+    assert pq.read_table("millis").schema[0].type.unit == "ms"
+    assert spark.read.parquet("millis").selectExpr("unix_micros(t)", "unix_micros(m[1][0].t)").first() == (-2000, -2000)
+    pq.write_table(pa.table({"t": pa.array([7], pa.timestamp("ns"))}), "nanos")
+    with pinned("spark.sql.legacy.parquet.nanosAsLong", "true"):
+        assert spark.read.parquet("millis").count() == 1
+        assert spark.read.parquet("nanos").collect() == [(7,)]
+    pq.write_table(pa.table({"t": [datetime.datetime(2024, 1, 1)]}), "impala", use_deprecated_int96_timestamps=True)
+    with pinned("spark.sql.parquet.int96TimestampConversion", "true"), pinned("spark.sql.session.timeZone", "Asia/Tokyo"):
+        assert len(spark.read.parquet("millis").collect()) == 1
+        with refused("int96TimestampConversion"):
+            spark.read.parquet("impala").collect()
+
+
+@pytest.mark.parametrize("format", ["parquet", "avro"])
+def test_the_old_calendar_is_refused_only_for_old_dates(spark, format):
+    with pinned(f"spark.sql.{format}.datetimeRebaseModeInWrite", "LEGACY"):
+        spark.sql("SELECT DATE '2024-01-01' AS d").write.format(format).save(f"new-{format}")
+        with refused("RebaseModeInWrite"):
+            spark.sql("SELECT array(DATE '1000-01-01') AS d").write.format(format).save(f"old-{format}")
+
+
+def test_other_keys_of_files_are_obeyed(spark):
+    rows = spark.sql("SELECT 1 AS a, string(NULL) AS b")
+    with pinned("spark.sql.legacy.nullValueWrittenAsQuotedEmptyStringCsv", "true"):
+        with pinned("mapreduce.fileoutputcommitter.marksuccessfuljobs", "false"):
+            rows.write.csv("nulls")
+    assert [file.read_text() for file in Path("nulls").glob("[!.]*")] == ['1,""\n']
+    rows.write.orc("places")
+    with pinned("orc.force.positional.evolution", "true"):
+        assert spark.read.schema("x int").orc("places").collect() == [(1,)]
+    with pinned("spark.sql.parquet.writeLegacyFormat", "true"):
+        rows.write.parquet("flat")
+        with refused("writeLegacyFormat"):
+            rows.select(F.array("a")).write.parquet("nested")
