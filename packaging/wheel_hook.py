@@ -22,8 +22,7 @@ import staged_tree  # noqa: E402
 class ExtrasHook(MetadataHookInterface):
     def update(self, metadata: dict[str, Any]) -> None:
         packages = runpy.run_path(str(staged_tree.ROOT / "python/tusk/_requirements.py"))["PACKAGES"]
-        # Tables do without hdfs-native, but programs count on it: it gives pandas and fsspec their hdfs://.
-        metadata["optional-dependencies"] = {"sql": [*packages, "hdfs-native>=0.14.7,<0.15"]}
+        metadata["optional-dependencies"] = {"sql": list(packages)}
 
 
 class WheelHook(BuildHookInterface):

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A pair that the last release has started is upgraded one daemon at a time, while a writer and a session of that release
-# go on. Clients and compiled programs of the release then still work, and the cluster is secured with its files.
+# A pair that an earlier release has started is upgraded one daemon at a time, while a writer and a session go on.
+# The cluster is then secured with its files.
 # It builds the release from the history, unless TUSK_RELEASE_BUILD names a build folder of it.
 # TIMEOUT: 1800 s
 . "$(dirname "$0")/../lib/cluster.sh"
@@ -19,11 +19,10 @@ if [ -z "${TUSK_RELEASE_BUILD:-}" ]; then
   quietly env -C release cmake --build --preset release
 fi
 old() { PATH=$old_build/bin:$PATH "$@"; }
-new() { "$@"; }
 
-expect_job() {  # old|new OUTPUT
-  quietly "$1" tusk job run wordcount /books/text "$2"
-  expect_equal "$("$1" hdfs dfs -cat "$2/part-*" | sort | xargs)" "be 2 not 1 or 1 to 2" "the counts in $2"
+expect_job() {  # OUTPUT
+  quietly tusk job run wordcount /books/text "$1"
+  expect_equal "$(hdfs dfs -cat "$1/part-*" | sort | xargs)" "be 2 not 1 or 1 to 2" "the counts in $1"
 }
 rounds() { wc -l <sums; }
 has_more_rounds() { [ "$(rounds)" -gt "$1" ]; }
@@ -45,35 +44,25 @@ while not os.path.exists("finish"):
 PYTHON
 busy() { until [ -e finish ]; do head -c 100001 /dev/urandom; sleep 0.1; done; }
 end_load() { touch "$scratch/finish"; wait "$writer" "$session"; }
-busy | tee written | old hdfs dfs -put - /written & writer=$!
-old tusk submit --master yarn --num-executors 2 session.py >sums & session=$!
+busy | tee written | hdfs dfs -put - /written & writer=$!
+tusk submit --master yarn --num-executors 2 session.py >sums & session=$!
 at_finish+=(end_load)
 eventually 60 has_more_rounds 0
 
-# The order of docs/operations/upgrade.md. Jobs of both versions run on each mixture of daemons.
+# The order of docs/operations/upgrade.md. A job runs on each mixture of daemons.
 for daemon in journalnode-jn{1,2,3} namenode-nn{2,1} resourcemanager{-rm2,} historyserver {datanode,nodemanager}-127.0.10.{1,2,3}; do
   echo "$daemon"
   quietly tusk cluster restart --dir "$cluster" "$daemon"
   expect_equal "$(dirname "$(readlink "/proc/$(cut -d ' ' -f 1 "$cluster/run/$daemon.pid")/exe")")" "$(realpath "$TUSK_BIN")"
   eventually 60 has_more_rounds "$(rounds)"
-  for version in old new; do expect_job $version "/counts/$daemon-$version"; done
+  expect_job "/counts/$daemon"
 done
 touch finish
 wait "$writer" || fail "the writer has not outlasted the upgrade"
 wait "$session" || fail "the session has not outlasted the upgrade"
 unset 'at_finish[-1]'
 expect_equal "$(sort -u sums)" 499500 "the session's results"
-old hdfs dfs -cat /written | cmp - written
-
-echo "programs that were compiled for the release, with today's library"
-compiler=$(sed -n 's/^CMAKE_CXX_COMPILER:[A-Z]*=//p' "$TUSK_BUILD_DIR/CMakeCache.txt")
-quietly cmake -G Ninja -S "$sources/tests/released/programs" -B programs -DCMAKE_CXX_COMPILER="$compiler" \
-  -DCMAKE_PREFIX_PATH="$old_build" -DCMAKE_EXE_LINKER_FLAGS="-Wl,-rpath,$TUSK_BUILD_DIR/lib"
-quietly cmake --build programs --target routes attributes
-expect_contains "$(ldd programs/attributes)" "$TUSK_BUILD_DIR/lib/libtusk.so"
-seq 100 999 | hdfs dfs -put - /lines
-expect_equal "$(tusk job run programs/routes /lines /routes)" "4 Aachen 48 2 Bonn 21 1 Celle 39 1 100 999 900 left right|right 1 gone"
-expect_equal "$(programs/attributes /attributes)" "abcd 10 blue 2 2"
+hdfs dfs -cat /written | cmp - written
 
 echo "tokens need the highest feature level"
 quietly tusk cluster stop --dir "$cluster"
@@ -88,4 +77,4 @@ expect_equal "$(hdfs dfs -cat /books/.snapshot/before/text)" "to be or not to be
 expect_failure hdfs dfs -rm /written
 expect_contains "$failure" "Permission denied: user=ann"
 unset HADOOP_TOKEN_FILE_LOCATION
-expect_job new /counts/secure
+expect_job /counts/secure

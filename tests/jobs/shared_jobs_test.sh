@@ -133,7 +133,7 @@ PY
 
 echo "a job with one runner leaves a bad worker, and mixes no two draws of random keys"
 tusk submit --num-executors 1 program.py bad_worker
-tusk submit --num-executors 1 --conf spark.tusk.python.partitionsAsIterators=true program.py one_runner
+tusk submit --num-executors 1 program.py one_runner
 
 echo "an idle session makes room, and the doctor names the wait"
 tusk submit --executor-memory 1g --conf spark.executor.memoryOverhead=0 program.py idle >idle.out &

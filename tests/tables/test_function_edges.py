@@ -48,9 +48,7 @@ KNOWN |= {
         "variant_get(try_parse_json($js), '$.a', 'int')": "answered",
     }.items()
 }
-# A release has answered these, so they keep their results although Spark refuses them.
-KNOWN |= {call.key: "answered" for call in calls_in("function_edges_lenient.txt")}
-KNOWN |= dict.fromkeys(["greatest($bin, $one)", "$one + NULL", "$one - NULL", "$one / NULL"], "answered")
+KNOWN |= {call.key: "answered" for call in calls_in("function_edges_answered.txt")}
 
 
 def sample_of(calls):

@@ -35,8 +35,8 @@ def test_a_copy_of_a_char_is_a_char(spark):
     spark.table("codes").write.saveAsTable("saved")
     spark.sql("INSERT INTO saved VALUES ('a')")
     assert [row.code for row in spark.table("saved").where("code = 'a'").collect()] == ["a   "] * 2
-    spark.sql("INSERT INTO saved VALUES ('longer')")
-    assert spark.table("saved").where("code = 'longer'").count() == 1
+    with pytest.raises(Exception, match="Exceeds char"):
+        spark.sql("INSERT INTO saved VALUES ('longer')")
     assert spark.table("saved").schema == spark.table("codes").schema
 
 

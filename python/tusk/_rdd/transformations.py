@@ -9,7 +9,6 @@ from itertools import accumulate, chain, count, zip_longest
 from typing import TYPE_CHECKING, Any
 
 from tusk._driver.lineage import Dependency, checked_partitions
-from tusk._properties import is_true
 from tusk._rdd.core import Core
 from tusk._worker import steps
 from tusk._worker.pipe import through_program
@@ -91,8 +90,7 @@ class Transformations(Core):
 
     def mapPartitionsWithIndex(self, f: Callable, preservesPartitioning: bool = False) -> RDD:
         """Replaces each partition by the items of f(its number, iterator)."""
-        as_iterators = is_true(self.ctx._conf.get("spark.tusk.python.partitionsAsIterators"))
-        return self._then(steps.iterator_step if as_iterators else steps.partition_step, f, preservesPartitioning)
+        return self._then(steps.partition_step, f, preservesPartitioning)
 
     mapPartitionsWithSplit = mapPartitionsWithIndex
 

@@ -74,11 +74,6 @@ def partition_step(site: Site, f: Callable, index: int, records: Iterable[Any]) 
     return _passed_on(site, iterator) if iterator is result else result
 
 
-def iterator_step(site: Site, f: Callable, index: int, records: Iterable[Any]) -> Iterator[Any]:
-    """Replaces partition_step under spark.tusk.python.partitionsAsIterators."""
-    yield from f(index, iter(records))
-
-
 def _passed_on(site: Site, records: Iterator[Any]) -> Iterator[Any]:
     yield from records
 

@@ -15,7 +15,7 @@ from tusk._tables.plan import data_types as D
 from tusk._tables.plan import expressions as E
 from tusk._tables.plan.expressions import Expr, literal
 
-# In the metadata of a CHAR column that a query has created. Such a column pads, but also takes longer strings.
+# In the metadata of a CHAR column that a query created before 0.3. Such a column pads, but also takes longer strings.
 COPIED_CHAR = "tusk.copiedChar"
 _FAMILIES = (T.NumericType, D.DATETIMES, T.DayTimeIntervalType, T.YearMonthIntervalType, T.TimeType)
 

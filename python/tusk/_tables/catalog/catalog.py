@@ -26,6 +26,7 @@ from tusk._tables.catalog.assignments import COPIED_CHAR
 from tusk._tables.catalog.store import Database, Store, Table, as_statement_failure, check_name
 from tusk._tables.files import listing
 from tusk._tables.files.scans import Files, files_in
+from tusk._tables.functions import old_views
 from tusk._tables.functions.draws import FRESH_SEEDS
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan.data_types import DECLARED_TYPE
@@ -364,7 +365,8 @@ class Catalog:
                 if as_hive:
                     frame = _with_named_default_partitions(session.resolver, frame, table, location)
                 return _with_declared_types(frame, table.schema).aliased(*table.parts)
-            frame = session.plan_view(table.query, table.is_hive)
+            with old_views.planning(is_old=not table.is_strict):
+                frame = session.plan_view(table.query, table.is_hive)
             frame = with_first_columns(frame, table.query_columns, table.parts)
             if [field.dataType.simpleString() for field in frame.schema] != [
                 field.dataType.simpleString() for field in table.schema

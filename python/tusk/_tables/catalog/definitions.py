@@ -245,6 +245,7 @@ class Definitions(ClauseParser):
         query = self.query()
         view.query = self.text[start : self.peek().start].strip()
         view.is_hive = self.session.settings.is_hive
+        view.is_strict = True
         view.query_database = catalog.current
         view.options = self.session.settings.kept_by_view()
         self.end()

@@ -17,7 +17,7 @@ from tusk._fs.deletions import Deletion
 from tusk._fs.partition_names import Values, folders_above, path_of
 from tusk._tables.analysis.frames import Frame
 from tusk._tables.catalog import linked_partitions, managed_folders
-from tusk._tables.catalog.assignments import COPIED_CHAR, Assignment
+from tusk._tables.catalog.assignments import Assignment
 from tusk._tables.catalog.catalog import Catalog, already_exists
 from tusk._tables.catalog.store import Table
 from tusk._tables.files import kept_files, listing
@@ -124,7 +124,7 @@ def _column_for(catalog: Catalog, field: StructField) -> StructField:
     metadata = dict(field.metadata)
     declared = re.fullmatch(r"char\((\d+)\)", metadata.pop(DECLARED_TYPE, ""))
     if declared and field.dataType == STRING and not catalog.session.settings.is_hive:
-        return StructField(field.name, CharType(int(declared[1])), True, {**metadata, COPIED_CHAR: True})
+        return StructField(field.name, CharType(int(declared[1])), True, metadata)
     return StructField(field.name, field.dataType, True, field.metadata)
 
 

@@ -56,6 +56,7 @@ class Table:
     query: str | None = None
     query_database: str | None = None
     query_columns: list[str] = field(default_factory=list)
+    is_strict: bool = False  # Its query has passed Spark's rules for calls: see functions/old_views.py.
     created_ms: int = field(default_factory=lambda: time.time_ns() // 1_000_000)
     is_relative: bool = False  # Spark would have put this location below the warehouse, away from other files.
     links: list[Link] = field(default_factory=list)
@@ -175,7 +176,7 @@ class Store:
 
     def definition(self, table: Table, replace: bool) -> contextlib.AbstractContextManager[commits.Definition]:
         fields = {**vars(table), "schema": table.schema.jsonValue()}
-        for optional in ("is_relative", "links", "dropped"):
+        for optional in ("is_relative", "is_strict", "links", "dropped"):
             if not fields[optional]:
                 del fields[optional]
         return self._draft((table.database, table.name), fields, replace)

@@ -25,10 +25,10 @@ from tusk._tables.functions import (  # noqa: F401
     hashes,
     labels,
     lambdas,
-    leniency,
     ml_vectors,
     number_texts,
     numbers,
+    old_views,
     patterns,
     percentiles,
     records,
@@ -142,8 +142,8 @@ def _conformed(use: Call, position: int, parameter: Parameter) -> Expr:
     if parameter.is_lambda:
         return arg
     kind = parameter.type_for(arg.type)
-    if kind is None:
-        arg = leniency.converted(use, arg)
+    if kind is None and old_views.is_being_planned():
+        arg = old_views.converted(use, arg)
         kind = parameter.type_for(arg.type)
     if kind is None:
         wanted = " or ".join(parameter.types).upper()
@@ -165,11 +165,11 @@ def build(use: Call) -> Expr:
     _check_clauses(use, definition)
     use.args = _by_name(use, parameters) if use.function.keywords else _by_position(use, parameters)
     use.written = list(use.args)
-    use.args = [_conformed(use, at, parameters[min(at, len(parameters) - 1)]) for at in range(len(use.args))]
     try:
+        use.args = [_conformed(use, at, parameters[min(at, len(parameters) - 1)]) for at in range(len(use.args))]
         return definition.build(use)
     except AnalysisException:
-        if found := leniency.answer(use):
+        if old_views.is_being_planned() and (found := old_views.answer(use)):
             return found
         raise
 

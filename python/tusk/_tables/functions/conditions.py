@@ -66,10 +66,8 @@ def _comparable(c: Call, args: list[Expr], why_not: str) -> list[Expr]:
         small = [isinstance(arg, E.Literal) and isinstance(arg.type, T.IntegralType) for arg in args]
         args = [c.cast(arg, least_decimal(arg)) if is_small else arg for arg, is_small in zip(args, small)]
     args = c.widened(_padded(c, args), why_not)
-    # Unlike in Spark, maps can be tested for equality.
-    if c.name not in _EQUALITIES or D.contains(args[0].type, T.VariantType):
-        if args[0].type != D.CALENDAR:
-            check_orderable(c, args[0].type)
+    if args[0].type != D.CALENDAR:
+        check_orderable(c, args[0].type)
     is_number = [isinstance(value, float) and not math.isnan(value) for value in map(known_value, args[1:])]
     if c.name in _EQUALITIES and all(is_number):  # No kind of NaN equals these.
         return args
@@ -175,9 +173,10 @@ def _coalesce(c: Call) -> Expr:
 
 @define("greatest least", "any, any, any...")
 def _extreme(c: Call) -> Expr:
-    """Unlike Spark, it takes strings beside other types, as coalesce does."""
     if c.settings.is_hive:
         c.args = _hive_operands(c)
+    elif D.STRING in c.types and set(c.types) - {D.STRING, D.NULL}:
+        raise c.mismatch("DATA_DIFF_TYPES")
     args = c.widened(c.args)
     kind = args[0].type
     check_orderable(c, kind)

@@ -16,7 +16,7 @@ from tusk._client.errors import error
 from tusk._java.xorshift import XorShiftRandom
 from tusk._tables.formats import kernels
 from tusk._tables.formats.columns import mapped
-from tusk._tables.functions import labels
+from tusk._tables.functions import labels, old_views
 from tusk._tables.functions.registry import Call, Nullable, define
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan import expressions as E
@@ -113,19 +113,20 @@ def _randstr(c: Call) -> Expr:
     return c.vectorized(partial(_random_texts_in_steps, length), D.STRING, hashes)
 
 
-def _random_digits(c: Call, fixed_bits: int, mask: int) -> Expr:
+def _random_digits(c: Call, seed: int, fixed_bits: int, mask: int) -> Expr:
     """Returns 16 hexadecimal digits, of which the first is not 0. Only the bits of the mask are drawn."""
-    return c.sql(f"hex(xxhash64({FRESH_SEEDS.take()}L, $0) & {mask}L | {fixed_bits}L)", _draw_id(c))
+    return c.sql(f"hex(xxhash64({seed}L, $0) & {mask}L | {fixed_bits}L)", _draw_id(c))
 
 
 @define("uuid", _SEED, nullable=Nullable.NEVER, label=labels.first(0))
 def _uuid(c: Call) -> Expr:
-    if c.args:  # This is slower, but has the values that releases gave for a seed.
-        digits = c.sql(f"md5('{_seed(c, 0)}:' || $0)", _draw_id(c))
+    seed = _seed(c, 0)
+    if c.args and old_views.is_being_planned():
+        digits = c.sql(f"md5('{seed}:' || $0)", _draw_id(c))
         shape = "'(.{8})(.{4}).(.{3}).(.{3})(.{12})', '${1}-${2}-4${3}-a${4}-${5}'"
         return c.sql(f"sail_regexp_replace($0, {shape})", digits)
-    with_version = _random_digits(c, 4 << 60, (1 << 60) - 1)
-    with_variant = _random_digits(c, -1 << 63, (1 << 62) - 1)
+    with_version = _random_digits(c, seed, 4 << 60, (1 << 60) - 1)
+    with_variant = _random_digits(c, seed ^ 0x5DEECE66D, -1 << 63, (1 << 62) - 1)
     groups = "substr($0, 5, 8), substr($0, 13, 4), substr($0, 1, 4), substr($1, 1, 4), substr($1, 5, 12)"
     return c.sql(f"lower(concat_ws('-', {groups}))", with_version, with_variant)
 

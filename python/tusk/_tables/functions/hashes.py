@@ -85,10 +85,6 @@ def _pieces(value: Any, kind: T.DataType) -> Iterator[bytes]:
     if isinstance(kind, T.ArrayType):
         for element in value:
             yield from _pieces(element, kind.elementType)
-    elif isinstance(kind, T.MapType):
-        for key, entry in value:
-            yield from _pieces(key, kind.keyType)
-            yield from _pieces(entry, kind.valueType)
     elif isinstance(kind, T.StructType):
         for part, field in zip(value, kind):
             yield from _pieces(part, field.dataType)
@@ -119,21 +115,19 @@ def _plain_values(c: Call, value: Expr) -> list[Expr]:
         return [c.sql(f"($0 * {10**kind.scale}L)::bigint", value)]
     if isinstance(kind, D.ANSI_INTERVALS):
         return [sail_cast(durations.amount_of(value), D.INT if isinstance(kind, _FOUR_BYTES) else D.LONG)]
-    if D.contains(kind, T.MapType):  # Its entries must keep their order.
-        return [value]
     return [c.cast(value, D.INT) if kind == D.NULL else with_one_nan(value)]
 
 
 @define("hash xxhash64", "any, any...")
 def _hash(c: Call) -> Expr:
-    if c.name == "hash" and any(D.contains(kind, T.MapType) for kind in c.types):  # A release had maps in xxhash64.
+    if any(D.contains(kind, T.MapType) for kind in c.types):
         raise c.mismatch("HASH_MAP_TYPE", "equal maps may have different hashes. Hash sort_array(map_entries(...))")
     if any(D.contains(kind, (T.VariantType, T.CalendarIntervalType)) for kind in c.types):
         raise refusal(f"{c.name} of a variant or a calendar interval")
     kind = D.INT if c.name == "hash" else D.LONG
     values = [each for arg in c.args for each in _plain_values(c, arg)]
     row = struct_of([f"f{at}" for at in range(len(values))], values)
-    beyond_sail = (T.DecimalType, T.TimeType, T.NullType, T.MapType, T.ArrayType if c.name == "hash" else T.StructType)
+    beyond_sail = (T.DecimalType, T.TimeType, T.NullType, T.ArrayType if c.name == "hash" else T.StructType)
     if any(D.contains(D.stored(value.type), beyond_sail) for value in values):
         return c.vectorized(partial(_hashed_column, kind, D.stored(row.type)), kind, row).but(nullable=False)
     return c.sail(c.name, *values).but(nullable=False)

@@ -176,7 +176,7 @@ def _lines_of(format: RecordFormat, schema: T.StructType, wrapped: bool, values:
     return among_nulls(lines, values.is_valid())
 
 
-@define("to_json", "any, constant map?", nullable=Nullable.ALWAYS, label=labels.first(1))
+@define("to_json", "struct|array|map|variant, constant map?", nullable=Nullable.ALWAYS, label=labels.first(1))
 @define("to_csv", "struct, constant map?", label=labels.first(1))
 def _written(c: Call) -> Expr:
     value = c.args[0]

@@ -13,7 +13,7 @@ from pyspark.sql import types as T
 from tusk._client.errors import error
 from tusk._tables.formats import kernels
 from tusk._tables.formats.columns import completed, patched
-from tusk._tables.functions import labels
+from tusk._tables.functions import labels, old_views
 from tusk._tables.functions.registry import Build, Call, Nullable, define, known_value, passed_on, template
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan import expressions as E
@@ -232,38 +232,41 @@ def _has_misplaced_bracket(parts: dict[str, str | None]) -> bool:
     return any("[" in text or "]" in text for text in (without_host, parts.get("PATH")) if text)
 
 
-def _part_of_url(or_null: bool, url: str, part: str, key: str | None = None) -> str | None:
+def _part_of_url(or_null: bool, takes_brackets: bool, url: str, part: str, key: str | None = None) -> str | None:
     found = None if _NOT_IN_URL.search(url) else _URL.fullmatch(url)
-    if found is None and not or_null:
-        raise error("IllegalArgumentException", "INVALID_URL", f"The url is invalid: {url}. Use try_parse_url.")
     parts = found.groupdict() if found else {}
     if parts.get("PROTOCOL") and not url.startswith(f"{parts['PROTOCOL']}:/"):  # As in mailto:x, nothing else counts.
         parts = {name: parts[name] for name in ("PROTOCOL", "REF")}
     port = re.search(r":(\d+)$", parts.get("AUTHORITY") or "")
     if not _HOST.fullmatch(parts.get("HOST") or "") or port and float(port[1]) >= 2**31:
         parts |= {"HOST": None, "USERINFO": None, "AUTHORITY": parts.get("AUTHORITY") or None}
-    # Spark's parse_url fails on such a URL. Programs rely on ours to take it.
-    if or_null and _has_misplaced_bracket(parts):
-        return None
+    if found is None or (_has_misplaced_bracket(parts) and not takes_brackets):
+        if or_null:
+            return None
+        raise error("IllegalArgumentException", "INVALID_URL", f"The url is invalid: {url}. Use try_parse_url.")
     if key is None:
         return parts.get(part)
     found = re.search(f"(?:&|^){key}=([^&]*)", parts.get("QUERY") or "") if part == "QUERY" else None
     return found[1] if found else None
 
 
-def _part_of_urls(or_null: bool, part: str, key: str | None, urls: pa.Array) -> pa.Array:
+def _part_of_urls(or_null: bool, takes_brackets: bool, part: str, key: str | None, urls: pa.Array) -> pa.Array:
     urls = urls.cast(pa.string())
     kind = pa.struct({"part": pa.string()})
     found = kernels.run("ParseUrls", urls, kind, part=part, key=key or "", lenient=or_null)
-    return patched(found.field(0), found.is_null(), urls, lambda url: _part_of_url(or_null, url, part, key))
+    is_open = found.is_null()
+    if not or_null:  # The kernel lets brackets pass then.
+        is_open = pc.or_kleene(is_open, pc.match_substring_regex(urls, r"^[^?#]*[\[\]]").fill_null(False))
+    return patched(found.field(0), is_open, urls, lambda url: _part_of_url(or_null, takes_brackets, url, part, key))
 
 
 @define("parse_url try_parse_url", "string, string, string?")
 def _parse_url(c: Call) -> Expr:
     url, part, *key = c.args
     name = known_value(part)
+    rules = c.or_null, old_views.is_being_planned() and not c.or_null
     if not key and name in _URL.groupindex:
-        return c.vectorized(partial(_part_of_urls, c.or_null, name, None), D.STRING, url)
+        return c.vectorized(partial(_part_of_urls, *rules, name, None), D.STRING, url)
     if name == "QUERY" and re.fullmatch(r"[\w-]+", known_value(key[0]) or ""):  # Spark takes a key as a pattern.
-        return c.vectorized(partial(_part_of_urls, c.or_null, name, known_value(key[0])), D.STRING, url)
-    return c.python(partial(_part_of_url, c.or_null), D.STRING, *c.args)
+        return c.vectorized(partial(_part_of_urls, *rules, name, known_value(key[0])), D.STRING, url)
+    return c.python(partial(_part_of_url, *rules), D.STRING, *c.args)

@@ -1,20 +1,38 @@
-"""Calls that Spark rejects, but that a release of Tusk has answered sensibly. Programs and stored views may have them.
+"""Keeps the rows of views that Tusk stored before 0.3, when it answered some calls that Spark rejects.
 
-All of this is tried only once Spark's own rules have found a mismatch.
+Programs and newer views get none of this.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable
+import contextlib
+from collections.abc import Callable, Iterator
+from contextvars import ContextVar
 
 from pyspark.sql import types as T
 
-from tusk._tables.functions.registry import Call
+from tusk._tables.functions.registry import FUNCTIONS, Call
 from tusk._tables.plan import data_types as D
-from tusk._tables.plan.expressions import Expr, literal
+from tusk._tables.plan.expressions import Expr, call, field_of, literal, struct_of, unless_null
+from tusk._tables.plan.ordering import for_comparison
 
 # It returns None if it does not apply.
 Conversion = Callable[[Call, Expr], Expr | None]
+_is_old = ContextVar("is_old_view", default=False)
+
+
+@contextlib.contextmanager
+def planning(is_old: bool) -> Iterator[None]:
+    """Surrounds the planning of a stored view."""
+    token = _is_old.set(is_old)
+    try:
+        yield
+    finally:
+        _is_old.reset(token)
+
+
+def is_being_planned() -> bool:
+    return _is_old.get()
 
 
 def _cast(sources: type | tuple[type, ...], target: T.DataType) -> Conversion:
@@ -53,9 +71,32 @@ def converted(c: Call, arg: Expr) -> Expr:
     return arg
 
 
+def _with_entries_for_maps(c: Call, value: Expr) -> Expr:
+    kind = value.type
+    if not D.contains(kind, T.MapType):
+        return value
+    if isinstance(kind, T.MapType):
+        return _with_entries_for_maps(c, c.sql("map_entries($0)", value))
+    if isinstance(kind, T.ArrayType):
+        change = c.resolver.lambda_of(lambda element: _with_entries_for_maps(c, element), kind.elementType)
+        return call("transform", T.ArrayType(change.type), value, change)
+    fields = [_with_entries_for_maps(c, field_of(value, at)) for at in range(len(kind))]
+    return unless_null(value, struct_of(kind.names, fields))
+
+
 def answer(c: Call) -> Expr | None:
-    """Returns the result of a call that its definition has rejected, if it has one."""
+    """Returns the result of a call that Spark's rules have rejected, if it has one."""
     kinds = [arg.type for arg in c.written]
+    has_maps = any(D.contains(kind, T.MapType) for kind in kinds)
+    if has_maps and c.name in ("=", "==", "!=", "<=>", "in"):
+        sorted_maps = map(for_comparison, c.widened(c.written))
+        return c.resolver.call(c.name, *(_with_entries_for_maps(c, arg) for arg in sorted_maps))
+    if has_maps and c.name == "xxhash64":
+        return c.resolver.call(c.name, *(_with_entries_for_maps(c, arg) for arg in c.written))
+    if c.name in ("greatest", "least") and D.STRING in kinds:
+        return c.resolver.call(c.name, *c.widened(c.written))
+    if c.name == "to_json":
+        return FUNCTIONS[c.name].build(c)
     if c.name == "flatten" and isinstance(kinds[0], T.ArrayType):
         return c.written[0]
     if not all(isinstance(kind, (T.NumericType, T.StringType, T.NullType)) for kind in kinds):
