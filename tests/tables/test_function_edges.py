@@ -38,6 +38,7 @@ KNOWN |= {
         "CAST($d AS timestamp)": "wrong",  # 1e20 becomes null, and in Spark the last timestamp.
         # These have a result where Spark fails.
         "$f div $one": "answered",
+        "$m div $one": "answered",
         "$y div $one": "answered",
         "date_add($day, $one)": "answered",
         "map_contains_key($mp, $i)": "answered",
