@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import os
 import re
 import socket
@@ -23,8 +24,15 @@ def below(folder: str, name: str) -> str:
     return f"{folder.removesuffix('/')}/{name}" if name else folder
 
 
+def _process_table() -> str:
+    """Names the processes that this one can see. Containers, and machines too, may share a host name."""
+    with open("/proc/sys/kernel/random/boot_id", "rb") as boot:
+        table = boot.read() + os.readlink(b"/proc/self/ns/pid")
+    return f"{socket.gethostname()}-{hashlib.sha256(table).hexdigest()[:12]}"
+
+
 def new_name() -> str:
-    return f"{PREFIX}{uuid.uuid4().hex}-{os.getpid()}-{socket.gethostname()}"
+    return f"{PREFIX}{uuid.uuid4().hex}-{os.getpid()}-{_process_table()}"
 
 
 def is_staging(name: str) -> bool:
@@ -32,9 +40,9 @@ def is_staging(name: str) -> bool:
 
 
 def has_dead_maker(name: str) -> bool:
-    """This can be known only on the maker's host."""
+    """This can be known only on the maker's host, and in its container."""
     match = _NAME.fullmatch(name)
-    if not match or match[2] != socket.gethostname():
+    if not match or match[2] != _process_table():
         return False
     try:
         os.kill(int(match[1]), 0)
