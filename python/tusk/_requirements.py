@@ -28,6 +28,7 @@ PACKAGES = (
     "pymysql>=1.2,<2",
     "cryptography>=38,<100",  # PyMySQL needs it to log in without TLS. Each release has a new first number.
     "confluent-kafka>=2.11,<3",
+    "botocore>=1.29,<2",
 )
 # Tables work without these. Each is listed with what needs it.
 OPTIONAL = {
@@ -36,6 +37,7 @@ OPTIONAL = {
     "pymysql": "MySQL's and MariaDB's tables",
     "cryptography": "MySQL's and MariaDB's tables",
     "confluent-kafka": "Kafka's topics",
+    "botocore": "S3 paths",
 }
 OLDEST_PYTHON, NEWEST_PYTHON = (3, 10), (3, 14)
 FOLDER_VARIABLE = "TUSK_SQL_PACKAGES"
@@ -50,6 +52,8 @@ _SYSTEM_FOLDER = f"/usr/local/lib/tusk/{_PYTHON}"
 _SITE_FOLDERS = ("site-packages", "dist-packages")
 # Programs import these themselves, often before they use a table.
 _SHARED_WITH_PROGRAMS = ("numpy", "pandas", "pyarrow")
+# botocore and what it needs. A program's boto3 works only with the versions that were installed with it.
+_OWN_COPY_FIRST = ("botocore", "jmespath", "urllib3")
 
 
 def client_folder() -> str:
@@ -95,6 +99,24 @@ class _LastResort:
         return PathFinder.find_spec(name, folders)
 
 
+class _OwnCopyFirst:
+    """A finder for the start of sys.meta_path. It keeps the private folders from hiding some of a program's packages."""
+
+    @staticmethod
+    def find_spec(name: str, path: object = None, target: object = None) -> object:
+        if name not in _OWN_COPY_FIRST:
+            return None
+        from importlib.machinery import PathFinder
+
+        spec = PathFinder.find_spec(name, _own_path())
+        return spec if spec and spec.loader else None  # Without a loader, it is only a folder of that name.
+
+
+def _own_path() -> list[str]:
+    folders = package_folders()
+    return [entry for entry in sys.path if entry not in folders]
+
+
 def offer_private_packages() -> None:
     """Lets a program import pandas, numpy and pyarrow from the private folders, unless it has its own."""
     if _LastResort not in sys.meta_path:
@@ -104,6 +126,8 @@ def offer_private_packages() -> None:
 def prefer_private_packages() -> None:
     """Puts the private folders before the interpreter's own packages, whose versions may not fit."""
     folders = package_folders()
+    if folders and _OwnCopyFirst not in sys.meta_path:
+        sys.meta_path.insert(0, _OwnCopyFirst)  # type: ignore[arg-type]
     rest = [entry for entry in sys.path if entry not in folders]
     at = next((at for at, entry in enumerate(rest) if os.path.basename(entry) in _SITE_FOLDERS), len(rest))
     sys.path[:] = [*rest[:at], *folders, *rest[at:]]
@@ -219,7 +243,9 @@ def _fits(requirement: str, version: str) -> bool:
 
 
 def _missing(optional: tuple[str, ...]) -> list[str]:
-    installed = _installed()
+    installed = _installed(sys.path)
+    if "botocore" in optional:
+        installed.update(item for item in _installed(_own_path()).items() if item[0] in _OWN_COPY_FIRST)
     missing = []
     for requirement in PACKAGES:
         if _name(requirement) in OPTIONAL and _name(requirement) not in optional:
@@ -236,10 +262,10 @@ def _numbers(version: str) -> list[int]:
     return [int(part) if part.isdigit() else 0 for part in version.split(".")]
 
 
-def _installed() -> dict[str, str]:
+def _installed(path: list[str]) -> dict[str, str]:
     """Returns the version that an import would find of each package. importlib.metadata takes ten times as long."""
     versions = {}
-    for folder in reversed(sys.path):
+    for folder in reversed(path):
         try:
             records = [entry for entry in os.scandir(folder) if entry.name.endswith((".dist-info", ".egg-info"))]
             # An upgrade in a target folder leaves the record of the earlier version behind.

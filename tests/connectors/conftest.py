@@ -18,7 +18,7 @@ def scratch(scratch, module_patch):
     if not (COMPAT_CACHE / "servers/complete").exists():
         skip_unless_required("no servers for connectors: run tests/compat/install.sh")
     for name in list(os.environ):
-        if name.startswith("AWS_"):
+        if name.startswith("AWS_") or name.lower().endswith("_proxy"):
             module_patch.delenv(name)
     module_patch.setenv("AWS_EC2_METADATA_DISABLED", "true")
     module_patch.setenv("AWS_SHARED_CREDENTIALS_FILE", os.devnull)

@@ -1,6 +1,7 @@
 """S3 as it is run in production: MinIO, and a user with rights for one folder. TUSK_DEEP=1 runs 30 histories."""
 
 import contextlib
+import email.utils
 import io
 import os
 import random
@@ -13,12 +14,13 @@ import pytest
 from pyarrow.fs import FileSelector
 from pyspark.ml.feature import StringIndexer, StringIndexerModel
 from s3_policy_histories import BUCKET, BYSTANDERS, FOLDER, HOME, NO_DELETES, READ_ONLY, History, objects, run_command
-from servers.s3 import KMS_KEY, Proxy, rights_in
+from servers.s3 import FAULTS, KMS_KEY, Proxy, Unreliable, rights_in
 
 from tusk._fs import file_systems as fs
 from tusk._fs import overlap, s3_locks, staging
 from tusk._fs.commits import Change
 from tusk._fs.deletions import Deletion
+from tusk._fs.s3_commits import S3Write
 from tusk._tables.files import writes
 
 SPARK_CONF = {"spark.sql.warehouse.dir": f"{HOME}/warehouse"}
@@ -64,6 +66,15 @@ def proxied(spark, minio, intercept):
         yield
 
 
+@contextlib.contextmanager
+def unreliable(spark, minio, keys, seed, **options):
+    """Gives the proxy, and the user's keys for it."""
+    with Unreliable(minio, seed, **options) as proxy:
+        through = {**proxy.keys(), "fs.s3a.access.key": keys["fs.s3a.access.key"]}
+        with configured(spark, {key.removeprefix("fs.s3a."): value for key, value in through.items()}):
+            yield proxy, through
+
+
 def ids(frame):
     return sorted(row.id for row in frame.collect())
 
@@ -83,6 +94,79 @@ def files_in(folder):
 @pytest.mark.parametrize("number", range(HISTORIES))
 def test_a_random_history_leaves_the_models_rows(spark, minio, keys, number):
     History(spark, minio, keys, FIRST_SEED + number).run()
+
+
+@pytest.mark.parametrize("number", range(HISTORIES // 2))
+def test_a_random_history_leaves_the_models_rows_on_an_unreliable_server(spark, minio, keys, number):
+    with unreliable(spark, minio, keys, FIRST_SEED + number) as (proxy, through):
+        History(spark, minio, through, FIRST_SEED + number).run()
+    assert proxy.caused
+
+
+@pytest.mark.parametrize("fault", FAULTS)
+def test_each_kind_of_request_survives_a_fault(spark, minio, keys, fault):
+    data = random.randbytes(1 << 20) * 5 + b"tail"
+    with unreliable(spark, minio, keys, 0, share=1, faults=[fault]), configured(spark, {"multipart.size": "5M"}):
+        fs.write_bytes(f"{HOME}/large", data)
+        fs.copy(fs.status(f"{HOME}/large"), f"{HOME}/copy")
+        assert fs.read_bytes(f"{HOME}/copy") == data
+        for name in "abc":
+            fs.write_bytes(f"{HOME}/{name}", b"row")
+        fs.delete_objects([f"{HOME}/a", f"{HOME}/b"])
+        fs.delete(f"{HOME}/large")
+        assert files_in(HOME) == ["c", "copy"]
+
+
+def test_a_server_that_throttles_gets_more_retries_than_one_that_fails(spark, minio):
+    def after(count, status):
+        answers = [(status, {}, b"")] * count
+        with proxied(spark, minio, lambda request: answers and answers.pop()):
+            fs.write_bytes(f"{HOME}/a", b"")
+
+    with configured(spark, {"retry.interval": "0", "retry.throttle.interval": "0"}):
+        after(20, 503)
+        after(7, 500)
+        with pytest.raises(OSError, match="status 500"):
+            after(8, 500)
+        with configured(spark, {"retry.throttle.limit": "1"}), pytest.raises(OSError, match="retry.throttle.limit"):
+            after(2, 503)
+
+
+def test_one_retry_is_enough_after_a_firewall_has_dropped_all_idle_connections(spark, minio):
+    meeting, has_ended, dropped = threading.Barrier(4, timeout=60), threading.Event(), set()
+
+    def firewall(request):
+        if request.client_address in dropped:
+            has_ended.wait()
+        elif request.command == "PUT":
+            dropped.add(request.client_address)
+            meeting.wait()
+
+    with proxied(spark, minio, firewall), configured(spark, {"retry.limit": "1", "connection.timeout": "3s"}):
+        overlap.for_each(lambda name: fs.write_bytes(f"{HOME}/{name}", b"row"), "abcd")
+        assert fs.read_bytes(f"{HOME}/a") == b"row"
+        has_ended.set()
+
+
+def test_objects_get_the_configured_checksum(spark, minio):
+    data = bytes(6 << 20)
+    with configured(
+        spark, {"create.checksum.algorithm": "SHA256", "checksum.validation": "true", "multipart.size": "5M"}
+    ):
+        fs.write_bytes(f"{HOME}/large", data)
+        fs.write_bytes(f"{HOME}/small", b"row")
+        assert (fs.read_bytes(f"{HOME}/large"), fs.read_bytes(f"{HOME}/small")) == (data, b"row")
+    for name in ("large", "small"):
+        assert "SHA256" in minio.mc("stat", f"here/{BUCKET}/{FOLDER}/{name}")
+
+
+def test_an_append_is_refused_if_hadoops_committer_would_replace_files(spark):
+    with configured(spark, {"committer.name": "partitioned", "committer.staging.conflict-mode": "replace"}):
+        commit(HOME, ["part-a"], overwrites=False)
+        commit(HOME, ["part-b"])
+        with pytest.raises(Exception, match="conflict-mode=replace"):
+            commit(HOME, ["part-c"], overwrites=False)
+    assert files_in(HOME) == ["_SUCCESS", "part-b"]
 
 
 def test_globs_models_streams_and_commands_need_only_the_users_folder(spark, keys):
@@ -159,8 +243,12 @@ def test_keys_are_deleted_one_by_one_where_the_server_refuses_several(spark, min
     assert files_in(HOME) == ["_SUCCESS", "part-c"]
 
 
-def test_a_wrong_clock_is_corrected_by_the_servers(spark):
-    with configured(spark, {"user.agent.prefix": "late"}), mock.patch("time.time", lambda now=time.time: now() - 3600):
+def test_a_wrong_clock_is_corrected_by_the_servers(spark, minio):
+    refusals = [(403, {"Date": email.utils.formatdate(usegmt=True)}, b"")]  # botocore has a clock of its own.
+    with (
+        proxied(spark, minio, lambda request: refusals and refusals.pop()),
+        mock.patch("time.time", lambda now=time.time: now() - 3600),
+    ):
         commit(HOME, ["part-a"])
     assert files_in(HOME) == ["_SUCCESS", "part-a"]
 
@@ -201,6 +289,30 @@ def test_the_lock_of_a_silent_writer_on_another_machine_expires(monkeypatch):
     fs.write_bytes(f"{HOME}/{staging.new_name()}-elsewhere", b"")
     commit(HOME, ["part-a"], overwrites=False)
     assert files_in(HOME) == ["_SUCCESS", "part-a"]
+
+
+@pytest.mark.parametrize("slow_step", ["_plan", "_publish"])
+def test_an_overwrite_that_has_lost_its_lock_lists_the_old_files_again(monkeypatch, slow_step):
+    step = getattr(S3Write, slow_step)
+
+    def stall_while_another_writes(*arguments):
+        monkeypatch.undo()
+        result = step(*arguments)
+        fs.write_bytes(f"{HOME}/part-other", b"row")
+        monkeypatch.setattr(s3_locks.Lock, "has_lapsed", lambda lock: monkeypatch.undo() or True)
+        return result
+
+    monkeypatch.setattr(S3Write, slow_step, stall_while_another_writes)
+    commit(HOME, ["part-a"])
+    assert files_in(HOME) == ["_SUCCESS", "part-a"]
+
+
+def test_a_lock_lapses_if_its_renewal_is_late(monkeypatch):
+    with s3_locks.Lock(HOME) as lock:
+        with monkeypatch.context() as patch:
+            patch.setattr(s3_locks, "_SAFE_SECONDS", 0)
+            lock._upload(renews=True)
+        assert lock.has_lapsed()
 
 
 def test_a_lock_that_could_not_be_deleted_does_not_hold_up_its_own_process(monkeypatch):

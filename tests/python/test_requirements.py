@@ -84,6 +84,20 @@ class Packages(WithFolder):
         printed, complaints = process.communicate()
         return printed.splitlines(), complaints
 
+    def test_the_private_botocore_does_not_hide_the_interpreters_own(self):
+        for name in ("my packages/botocore", "my packages/jmespath", "own/site-packages/botocore"):
+            self.write(f"{name}/__init__.py", f"place = '{name.partition('/')[0]}'")
+        program = f"""if True:
+            import sys
+            sys.path.append('{self.folder}/own/site-packages')
+            from tusk._requirements import prefer_private_packages
+            prefer_private_packages()
+            import botocore, jmespath
+            print(botocore.place, jmespath.place, sep=", ")"""
+        variables = {"TUSK_SQL_PACKAGES": f"{self.folder}/my packages", "PYTHONPATH": os.path.dirname(PACKAGE)}
+        printed = subprocess.check_output([sys.executable, "-S", "-c", program], env=variables, text=True)
+        self.assertEqual(printed, "own, my packages\n")
+
     VERSIONS = """
         import {first}, numpy, pyspark
         print(numpy.__version__, *pyspark.SparkContext().range(1).map(lambda _: numpy.__version__).collect())

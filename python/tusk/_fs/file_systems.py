@@ -22,7 +22,6 @@ from tusk._fs import dfs_settings, s3_access
 from tusk._fs.dfs import Dfs, Status
 from tusk._fs.libhdfs import os_error
 from tusk._fs.s3_access import is_s3
-from tusk._fs.s3_settings import S3Settings
 
 WRITE_BUFFER_BYTES = 1 << 20
 _COPY_BYTES = 10 << 20
@@ -51,7 +50,7 @@ def split_uri(uri: str) -> tuple[str, str]:
 
 def parent(uri: str) -> str:
     system, path = split_uri(uri)
-    return system + os.path.dirname(path)
+    return system + (os.path.dirname(path).rstrip("/") or "/")  # A key of S3 may begin with a slash.
 
 
 def shown(uri: str) -> str:
@@ -129,8 +128,8 @@ def _system(system: str, settings: str, process: int) -> Any:
 
 
 @functools.lru_cache(maxsize=32)
-def _bucket(name: str, settings: S3Settings, process: int) -> Any:
-    from tusk._fs.s3 import Bucket  # It loads HTTP, TLS and XML.
+def _bucket(name: str, settings: Any, process: int) -> Any:
+    from tusk._fs.s3 import Bucket  # It loads botocore.
 
     return Bucket(name, settings)
 

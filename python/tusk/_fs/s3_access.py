@@ -2,15 +2,23 @@
 
 from __future__ import annotations
 
+import errno
 import os
+import pickle
 import re
 from collections.abc import Callable, Iterable, Mapping
 from functools import cache
+from typing import TYPE_CHECKING
 
+from tusk import _requirements
 from tusk._driver.settings import S3_PREFIX
-from tusk._fs import s3_ignored_keys, s3_settings
-from tusk._fs.s3_settings import S3Settings
+from tusk._fs import s3_ignored_keys
+from tusk._fs.libhdfs import os_error
+from tusk._fs.s3_keys import Lookup
 from tusk.context import SparkContext
+
+if TYPE_CHECKING:
+    from tusk._fs.s3_settings import S3Settings
 
 SCHEMES = ("s3a", "s3", "s3n")
 _PREFIXES = tuple(f"{scheme}://" for scheme in SCHEMES)
@@ -36,6 +44,20 @@ def normalized(scheme: str, bucket: str, path: str) -> str:
     return f"{scheme.lower()}://{bucket}/{os.path.normpath('/' + path).lstrip('/')}"
 
 
+@cache
+def _require_botocore() -> None:
+    """Precedes the imports of the modules that use it. They are late, since it is optional and slow to load."""
+    if problem := _requirements.problem("botocore"):
+        raise os_error(errno.ENOTCONN, problem)
+
+
+def _of_keys(bucket: str, lookup: Lookup) -> S3Settings:
+    _require_botocore()
+    from tusk._fs import s3_settings
+
+    return s3_settings.of_bucket(bucket, lookup)
+
+
 def configure(keys: Mapping[str, str]) -> None:
     """Gives Hadoop's keys to a process that has no SparkContext."""
     global _without_context
@@ -43,7 +65,7 @@ def configure(keys: Mapping[str, str]) -> None:
     @cache
     def of_bucket(bucket: str) -> S3Settings:
         s3_ignored_keys.report(bucket, keys.get, keys)
-        return s3_settings.of_bucket(bucket, keys.get)
+        return _of_keys(bucket, keys.get)
 
     _without_context = of_bucket
 
@@ -77,7 +99,7 @@ def _of_program(context: SparkContext, bucket: str) -> S3Settings:
     if (bucket, given) not in _reviewed:
         _reviewed.add((bucket, given))
         s3_ignored_keys.report(bucket, lookup, given)
-    return s3_settings.of_bucket(bucket, lookup)
+    return _of_keys(bucket, lookup)
 
 
 def settings(bucket: str) -> S3Settings:
@@ -90,16 +112,25 @@ def settings(bucket: str) -> S3Settings:
     return _without_context(bucket)
 
 
+def _pickled_settings(bucket: str) -> bytes:
+    found = settings(bucket)
+    from tusk._fs import s3_credentials
+
+    return pickle.dumps(s3_credentials.for_tasks(found))
+
+
 class Access:
     """The process that unpickles this can use the buckets of `uris`, with the settings at the time of pickling."""
 
     def __init__(self, uris: Iterable[str]) -> None:
         self._buckets = {bucket_of(uri) for uri in uris if is_s3(uri)}
 
-    def __getstate__(self) -> tuple[dict[str, S3Settings]]:
-        return ({bucket: settings(bucket) for bucket in self._buckets},)
+    def __getstate__(self) -> tuple[dict[str, bytes]]:
+        return ({bucket: _pickled_settings(bucket) for bucket in self._buckets},)
 
-    def __setstate__(self, state: tuple[dict[str, S3Settings]]) -> None:
+    def __setstate__(self, state: tuple[dict[str, bytes]]) -> None:
         (by_bucket,) = state
         self._buckets = set(by_bucket)
-        _received.update(by_bucket)
+        for bucket, pickled in by_bucket.items():
+            _require_botocore()
+            _received[bucket] = pickle.loads(pickled)

@@ -18,6 +18,9 @@ from tusk._fs.pending_commits import SILENT_SECONDS
 
 _HEARTBEAT_SECONDS = 4
 _POLL_SECONDS = 0.1
+_SAFE_SECONDS = (
+    SILENT_SECONDS - 4
+)  # Others judge a lock's age by whole seconds, and by an estimate of the server's time.
 
 _left_behind: set[str] = set()  # The locks that this process has given up, but could not delete.
 
@@ -40,16 +43,18 @@ class Lock:
         self._folder = folder
         self._uri = staging.below(folder, staging.new_name())
         self._clock_offset = 0.0  # How far the server's clock is ahead.
+        self._last_upload = 0.0  # When it began.
+        self._has_lapsed = False
         self._is_released = threading.Event()
         self._heartbeat = threading.Thread(target=self._renew, daemon=True)
         self.entries: list[fs.Entry] = []  # What the folder and those around it held when the lock was taken.
 
     def __enter__(self) -> Lock:
         fs.delete_objects([self._uri])  # A writer without the right to delete must leave no lock.
-        fs.write_bytes(self._uri, b"")
+        self._upload()
         try:
             while not self._try_to_take():
-                fs.write_bytes(self._uri, b"")
+                self._upload()
         except BaseException as failure:
             self._delete(failure)
             raise
@@ -74,7 +79,17 @@ class Lock:
     def _renew(self) -> None:
         while not self._is_released.wait(_HEARTBEAT_SECONDS):
             with contextlib.suppress(OSError):
-                fs.write_bytes(self._uri, b"")
+                self._upload(renews=True)
+
+    def _upload(self, renews: bool = False) -> None:
+        began = time.time()
+        fs.write_bytes(self._uri, b"")
+        self._has_lapsed = renews and self.has_lapsed()
+        self._last_upload = began
+
+    def has_lapsed(self) -> bool:
+        """Returns whether others may have taken the lock for expired, since the server or this process was slow."""
+        return self._has_lapsed or time.time() - self._last_upload > _SAFE_SECONDS
 
     def _held_by_others(self, entries: Iterable[fs.Entry]) -> list[str]:
         """Returns the locks among the entries that have not expired."""

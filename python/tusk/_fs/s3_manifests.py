@@ -26,6 +26,10 @@ def uri_for(staging_folder: str) -> str:
     return f"{target}/{PENDING}{name}"
 
 
+def without_doubled_slashes(name: str) -> str:
+    return "/".join(filter(None, name.split("/")))
+
+
 def staged_files(staging_folder: str) -> dict[str, fs.Entry]:
     entries = fs.descendants(staging_folder)
     return {entry.uri.removeprefix(f"{staging_folder}/"): entry for entry in entries if not entry.is_folder}
@@ -63,10 +67,13 @@ class Manifest:
     marks_success: bool
 
     def __post_init__(self) -> None:
-        for name in [*self.files.keys(), *self.folders, *self.old_files, *self.old_folders]:
+        for name in [*self.files.keys(), *self.folders, *self._usual_old_files(), *self.old_folders]:
             if {"", ".", ".."} & set(name.split("/")):
                 text = f"The commit {self.uri} would change '{name}', which is not a valid path. Remove that object."
                 raise error("SparkException", "", text)
+
+    def _usual_old_files(self) -> list[str]:
+        return list(map(without_doubled_slashes, self.old_files))
 
     @classmethod
     def read(cls, uri: str) -> Manifest:
@@ -117,7 +124,7 @@ class Manifest:
         """Returns the folders that stay although they may hold no file. The target itself is ""."""
         new_names = [*self.files, SUCCESS] if self.marks_success else list(self.files)
         filled = {"", *partition_names.folders_above(new_names)} if new_names else set()
-        emptied = {"", *(name.rpartition("/")[0] for name in [*self.old_files, *self.old_folders])}
+        emptied = {"", *(name.rpartition("/")[0] for name in [*self._usual_old_files(), *self.old_folders])}
         gone = set(self.old_folders)
         staying = {name for name in emptied if gone.isdisjoint(partition_names.folders_above([f"{name}/"]))}
         return (staying | set(self.folders)) - filled

@@ -10,13 +10,13 @@ import mmap
 import os
 import sys
 import tempfile
+import uuid
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any
-from xml.sax.saxutils import escape
 
 from tusk._fs.libhdfs import os_error
-from tusk._fs.s3_client import Client
-from tusk._fs.s3_http import Body
+from tusk._fs.s3_clients import Body
+from tusk._fs.s3_requests import Requests
 
 SLOWEST_COPY_BYTES_PER_SECOND = 4 << 20  # A server is silent while it copies an object or joins its parts.
 _LEAST_REQUEST_BYTES = 1 << 20
@@ -28,23 +28,23 @@ _MOST_GROWN_PART_BYTES = 1 << 30
 _MOST_PART_BYTES_IN_MEMORY = 16 << 20  # A larger part is kept in a temporary file.
 _PARTS_IN_FLIGHT = 3
 _MOST_BYTES_IN_FLIGHT = 64 << 20
+_TAG_FIELD = "tusk-upload"
 
 
 class Download(io.RawIOBase):
     """Reads by ranges. All bytes are those of the object that was opened."""
 
-    def __init__(self, client: Client, key: str) -> None:
-        self._client = client
+    def __init__(self, requests: Requests, key: str) -> None:
+        self._requests = requests
         self._key = key
         try:
-            headers = client.request("HEAD", key).headers
+            found = requests.call("head_object", Key=key)
         except OSError as failure:
-            if failure.errno not in (errno.EACCES, errno.EINVAL):
-                raise
-            client.request("GET", key, headers={"range": "bytes=0-0"})  # Only its answer has a body with the reason.
-            headers = client.request("HEAD", key).headers  # The reason was another region.
-        self.size = int(headers["Content-Length"])
-        self._etag = headers.get("ETag", "")
+            if failure.errno in (errno.EACCES, errno.EINVAL):
+                requests.call("get_object", Key=key, Range="bytes=0-0")  # Only its answer has a body with the reason.
+            raise
+        self.size = found["ContentLength"]
+        self._etag = found.get("ETag", "")
         self.version = int.from_bytes(hashlib.blake2b(self._etag.encode(), digest_size=8).digest(), "big")
         self._position = 0
         self._buffer = b""
@@ -80,17 +80,17 @@ class Download(io.RawIOBase):
         return len(data)
 
     def _range(self, start: int, size: int) -> bytes:
-        path = f"{self._client.bucket}/{self._key}"
+        path = f"{self._requests.bucket}/{self._key}"
         replaced = os_error(errno.ESTALE, f"{path} was replaced while it was being read. Read it again")
         try:
-            response = self._client.request("GET", self._key, headers={"range": f"bytes={start}-{start + size - 1}"})
+            answer = self._requests.call("get_object", Key=self._key, Range=f"bytes={start}-{start + size - 1}")
         except OSError as failure:
             raise replaced if failure.errno == errno.ERANGE else failure from None
-        if response.headers.get("ETag", "").strip('"') != self._etag.strip('"'):
+        if answer.get("ETag", "").strip('"') != self._etag.strip('"'):
             raise replaced
-        if len(response.body) != size:
-            raise os_error(errno.EIO, f"The server has sent {len(response.body)} bytes of {path} instead of {size}")
-        return response.body
+        if len(answer["Body"]) != size:
+            raise os_error(errno.EIO, f"The server has sent {len(answer['Body'])} bytes of {path} instead of {size}")
+        return answer["Body"]
 
     def _fetch(self, size: int) -> None:
         if self._position == 0 and self.size <= _MOST_READ_AHEAD_BYTES:
@@ -113,17 +113,18 @@ def part_bytes(number: int, configured: int, expected_size: int) -> int:
 class Upload(io.RawIOBase):
     """Only `close` publishes the object. A failed write, an exception in a `with` and garbage collection do not."""
 
-    def __init__(self, client: Client, key: str, expected_size: int = 0) -> None:
-        self._client = client
+    def __init__(self, requests: Requests, key: str, expected_size: int = 0) -> None:
+        self._requests = requests
         self._key = key
-        self._path = f"{client.bucket}/{key}"
+        self._path = f"{requests.bucket}/{key}"
         self._expected_size = expected_size
         self._part = tempfile.SpooledTemporaryFile(_MOST_PART_BYTES_IN_MEMORY)
         self._position = 0
         self._upload_id = ""  # An object of one part needs none.
+        self._tag = uuid.uuid4().hex  # It tells this upload's object from any other of the same key.
         self._threads = ThreadPoolExecutor(_PARTS_IN_FLIGHT)
-        self._in_flight: collections.deque[Future[str]] = collections.deque()
-        self._etags: list[str] = []
+        self._in_flight: collections.deque[Future[dict[str, Any]]] = collections.deque()
+        self._sent_parts: list[dict[str, Any]] = []
 
     def writable(self) -> bool:
         return True
@@ -133,7 +134,7 @@ class Upload(io.RawIOBase):
 
     @property
     def _next_number(self) -> int:
-        return len(self._etags) + len(self._in_flight) + 1
+        return len(self._sent_parts) + len(self._in_flight) + 1
 
     def write(self, data: Any) -> int:
         if self.closed:
@@ -142,11 +143,14 @@ class Upload(io.RawIOBase):
         count = len(rest)
         try:
             while rest:
-                free = part_bytes(self._next_number, self._client.settings.part_bytes, self._expected_size)
+                free = part_bytes(self._next_number, self._requests.settings.part_bytes, self._expected_size)
                 free -= self._part.tell()
-                self._part.write(rest[:free])
-                if len(rest) >= free:
-                    self._start_part()
+                if isinstance(data, bytes) and count == len(rest) == free and not self._part.tell():
+                    self._start_part(data)  # It needs no copy.
+                else:
+                    self._part.write(rest[:free])
+                    if len(rest) >= free:
+                        self._start_part(self._take_part())
                 rest = rest[free:]
         except BaseException:
             self.abort()
@@ -161,23 +165,24 @@ class Upload(io.RawIOBase):
             part.seek(0)
             return mmap.mmap(part.fileno(), 0, access=mmap.ACCESS_READ) if is_on_disk else part.read()
 
-    def _start_part(self) -> None:
+    def _start_part(self, part: Body) -> None:
         if self._next_number > _MOST_PARTS:
             raise os_error(
                 errno.EFBIG, f"{self._path} needs more than {_MOST_PARTS} parts. Raise fs.s3a.multipart.size"
             )
         if not self._upload_id:
-            headers = self._client.settings.new_object_headers()
-            started = self._client.request("POST", self._key, {"uploads": ""}, headers)
-            self._upload_id = started.xml().findtext("UploadId", "")
-        part = self._take_part()
+            parameters = {"Metadata": {_TAG_FIELD: self._tag}, **self._requests.settings.upload_parameters()}
+            self._upload_id = self._call("create_multipart_upload", parameters)["UploadId"]
         self._wait_until_in_flight(min(_MOST_BYTES_IN_FLIGHT // len(part), _PARTS_IN_FLIGHT - 1))
-        query = {"uploadId": self._upload_id, "partNumber": str(self._next_number)}
-        self._in_flight.append(self._threads.submit(_send_part, self._client, self._key, query, part))
+        of_part = {"Key": self._key, "UploadId": self._upload_id, "Body": part}
+        self._in_flight.append(self._threads.submit(_send_part, self._requests, self._next_number, of_part))
+
+    def _call(self, operation: str, parameters: dict[str, Any], working_seconds: float = 0) -> dict[str, Any]:
+        return self._requests.call(operation, working_seconds, Key=self._key, **parameters)
 
     def _wait_until_in_flight(self, count: int) -> None:
         while len(self._in_flight) > count:
-            self._etags.append(self._in_flight.popleft().result())
+            self._sent_parts.append(self._in_flight.popleft().result())
 
     def close(self) -> None:
         if self.closed:
@@ -186,24 +191,29 @@ class Upload(io.RawIOBase):
             if self._upload_id:
                 self._complete()
             else:
-                headers = self._client.settings.new_object_headers()
-                self._client.request("PUT", self._key, headers=headers, body=self._take_part())
+                self._call("put_object", {"Body": self._take_part(), **self._requests.settings.upload_parameters()})
         finally:
             self.abort()
 
     def _complete(self) -> None:
         if self._part.tell():
-            self._start_part()
+            self._start_part(self._take_part())
         self._wait_until_in_flight(0)
-        parts = "".join(
-            f"<Part><PartNumber>{number}</PartNumber><ETag>{escape(etag)}</ETag></Part>"
-            for number, etag in enumerate(self._etags, 1)
-        )
-        body = f"<CompleteMultipartUpload>{parts}</CompleteMultipartUpload>".encode()
-        seconds = self._position / SLOWEST_COPY_BYTES_PER_SECOND
-        headers = {"content-type": "application/xml"}
-        self._client.request("POST", self._key, {"uploadId": self._upload_id}, headers, body, seconds)
+        parameters = {"UploadId": self._upload_id, "MultipartUpload": {"Parts": self._sent_parts}}
+        try:
+            self._call("complete_multipart_upload", parameters, self._position / SLOWEST_COPY_BYTES_PER_SECOND)
+        except OSError as failure:
+            # If an attempt succeeds and its answer is lost, some servers tell the next that there is no such upload.
+            if failure.errno != errno.ECANCELED or not self._is_published():
+                raise
         self._upload_id = ""
+
+    def _is_published(self) -> bool:
+        try:
+            metadata = self._call("head_object", {})["Metadata"]
+        except FileNotFoundError:
+            return False
+        return self._tag in metadata.values()
 
     def abort(self) -> None:
         super().close()
@@ -212,7 +222,7 @@ class Upload(io.RawIOBase):
         upload_id, self._upload_id = self._upload_id, ""
         if upload_id:
             try:
-                self._client.request("DELETE", self._key, {"uploadId": upload_id})
+                self._call("abort_multipart_upload", {"UploadId": upload_id})
             except OSError as failure:
                 print(f"warning: the parts of the failed upload of {self._path} remain: {failure}", file=sys.stderr)
 
@@ -226,6 +236,10 @@ class Upload(io.RawIOBase):
         self.abort()
 
 
-def _send_part(client: Client, key: str, query: dict[str, str], part: Body) -> str:
-    """Returns the part's ETag."""
-    return client.request("PUT", key, query, body=part).headers["ETag"]
+def _send_part(requests: Requests, number: int, parameters: dict[str, Any]) -> dict[str, Any]:
+    """Returns the part's entry in the request that completes the upload."""
+    if algorithm := requests.settings.checksum_algorithm:
+        parameters["ChecksumAlgorithm"] = algorithm
+    answer = requests.call("upload_part", PartNumber=number, **parameters)
+    proofs = ["ETag", f"Checksum{algorithm}"]
+    return {"PartNumber": number, **{name: answer[name] for name in proofs if name in answer}}

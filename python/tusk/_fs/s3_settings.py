@@ -1,263 +1,228 @@
-"""Turns Hadoop's fs.s3a.* keys and the AWS_* variables into the settings of one bucket. docs/s3.md lists them."""
+"""Turns Hadoop's fs.s3a.* keys and AWS's configuration into the settings of one bucket. docs/s3.md lists them.
+
+The program does this once for all its tasks, whose machines have neither its variables nor its files.
+"""
 
 from __future__ import annotations
 
 import base64
-import configparser
 import dataclasses
 import errno
 import json
 import os
 import re
-from collections.abc import Callable
+import urllib.request
+from typing import NamedTuple
+from urllib.parse import quote
 
+from tusk._fs import s3_ignored_keys, s3_profiles, s3_providers
 from tusk._fs.libhdfs import os_error
+from tusk._fs.s3_keys import BucketKeys, Lookup
+from tusk._fs.s3_profiles import Profile, variable
+from tusk._fs.s3_providers import Source
 from tusk.errors import needs_spark
 
-Lookup = Callable[[str], str | None]
 Pairs = tuple[tuple[str, str], ...]
 
-_OLD_NAMES = {"access.key": "awsAccessKeyId", "secret.key": "awsSecretAccessKey"}
 _AWS_ENDPOINT = re.compile(r"s3(?:[.-]([a-z]{2}(?:-[a-z]+)+-\d))?\.amazonaws\.com")
 _DOMAIN_NAME = re.compile(r".+\.[a-zA-Z][\w-]*(:\d+)?")
-_UNIT_SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
-_SIZE = re.compile(r"(\d{1,18}) *([kmgt]?)", re.IGNORECASE)
+_HOST_LABEL = re.compile(r"[a-z0-9][a-z0-9-]+[a-z0-9]")
 _DEFAULT_PART_BYTES = 10 << 20
 _LEAST_PART_BYTES, _MOST_PART_BYTES = 5 << 20, 5 << 30  # S3's limits.
 _MOST_KEYS_PER_DELETE = 1000
-_ENCRYPTION_HEADER = "x-amz-server-side-encryption"
+_DEFAULT_RETRIES = 7
+_THROTTLED_RETRIES_FACTOR = 3
 _ENCRYPTIONS = {"AES256": "AES256", "SSE-S3": "AES256", "SSE-KMS": "aws:kms", "DSSE-KMS": "aws:kms:dsse"}
-# The variables that describe a role.
-_ROLE_VARIABLES = {
-    "container": (
-        "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI",
-        "AWS_CONTAINER_CREDENTIALS_FULL_URI",
-        "AWS_CONTAINER_AUTHORIZATION_TOKEN",
-        "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE",
-    ),
-    "web identity": ("AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_ROLE_ARN", "AWS_ROLE_SESSION_NAME", "AWS_ENDPOINT_URL_STS"),
-    "instance": ("AWS_EC2_METADATA_DISABLED", "AWS_EC2_METADATA_SERVICE_ENDPOINT"),
-}
-_SDK_SOURCES = ("variables", "profile", "web identity", "container")
-_DEFAULT_SOURCES = ("keys", *_SDK_SOURCES)
-# The classes of Hadoop and of both AWS SDKs, without their packages and their common ending.
-_PROVIDER_ENDING = re.compile(r"(AWS)?CredentialsProvider(Chain|Wrapper)?$")
-_SOURCES_OF_PROVIDER = {
-    "Simple": ("keys", "variables"),  # Spark copies the variables into the keys.
-    "Basic": ("keys", "variables"),
-    "Temporary": ("keys", "variables"),
-    "EnvironmentVariable": ("variables",),
-    "Profile": ("profile",),
-    "Default": ("variables", "profile", "keys", "web identity", "container"),
-    "Anonymous": ("anonymous",),
-    "Container": _SDK_SOURCES,
-    "WebIdentityToken": _SDK_SOURCES,
-    "WebIdentityTokenFile": _SDK_SOURCES,
-    "IAMInstance": (*_SDK_SOURCES, "instance"),
-    "InstanceProfile": (*_SDK_SOURCES, "instance"),
-    "SharedInstanceProfile": (*_SDK_SOURCES, "instance"),
-    "EC2Container": (*_SDK_SOURCES, "instance"),
-}
+_STAGING_COMMITTERS = ("directory", "partitioned", "staging")
 
 
 @dataclasses.dataclass(frozen=True, repr=False)
-class Credentials:
-    source: str
-    access_key: str = ""
-    secret_key: str = ""
-    session_token: str = ""
-    variables: Pairs = ()  # For a role, they tell each process where to fetch its keys.
+class Server:
+    scheme: str
+    endpoint: str  # It is empty for AWS, where it follows from the region.
+    region: str
+    proxy: str  # A URL, which may hold a password.
+    ca_bundle: str
+
+
+class Retries(NamedTuple):
+    limit: int
+    first_pause_seconds: float
 
 
 @dataclasses.dataclass(frozen=True, repr=False)
 class S3Settings:
-    credentials: Credentials
-    scheme: str
-    endpoint: str  # It is empty for AWS, where it follows from the region.
-    region: str
+    sources: tuple[Source, ...]
+    token_service: Server
+    server: Server
     has_virtual_hosts: bool
+    uses_fips: bool
+    uses_dual_stack: bool
+    may_change_region: bool
     connect_seconds: float
     silence_seconds: float
-    attempts: int
-    uses_fips: bool
+    idle_seconds: float
+    retries: Retries
+    throttled_retries: Retries
     part_bytes: int
     keys_per_delete: int
     user_agent: str
     request_headers: Pairs
-    object_headers: Pairs  # For each request that makes an object.
+    object_parameters: Pairs  # botocore's, for each request that makes an object.
+    storage_class: str
     content_encoding: str
+    checksum_algorithm: str
+    validates_checksums: bool
+    conflict_mode: str  # What Hadoop's staging committers would do about existing files.
 
-    def new_object_headers(self) -> dict[str, str]:
-        """Returns the headers of an upload. A copy keeps its source's type and encoding."""
-        encoding = {"content-encoding": self.content_encoding} if self.content_encoding else {}
-        return {**dict(self.object_headers), **encoding, "content-type": "application/octet-stream"}
+    def copy_parameters(self) -> dict[str, str]:
+        """A copy keeps its source's type and encoding."""
+        optional = {"StorageClass": self.storage_class, "ChecksumAlgorithm": self.checksum_algorithm}
+        return dict(self.object_parameters) | {name: value for name, value in optional.items() if value}
 
-
-def aws_domain(region: str) -> str:
-    return "amazonaws.com.cn" if region.startswith("cn-") else "amazonaws.com"
-
-
-class BucketKeys:
-    """Takes names without their prefix fs.s3a."""
-
-    def __init__(self, bucket: str, lookup: Lookup) -> None:
-        self._bucket = bucket
-        self._lookup = lookup
-
-    def get(self, *names: str) -> str:
-        """Further names are older ones of the same key."""
-        keys = [f"fs.s3a.{scope}{name}" for scope in (f"bucket.{self._bucket}.", "") for name in names]
-        if names[0] in _OLD_NAMES:
-            keys += [f"fs.{scheme}.{_OLD_NAMES[names[0]]}" for scheme in ("s3a", "s3n", "s3")]
-        return next(filter(None, map(self._lookup, keys)), "").strip()
-
-    def _parsed(self, name: str, pattern: str, default: str) -> re.Match:
-        text = self.get(name) or default
-        if match := re.fullmatch(pattern, text.lower()):
-            return match
-        raise os_error(errno.ENOTCONN, f"fs.s3a.{name} is '{text}'. Give it a value such as {default}")
-
-    def flag(self, name: str, default: str) -> bool:
-        return self._parsed(name, "true|false", default)[0] == "true"
-
-    def count(self, name: str, default: str) -> int:
-        return int(self._parsed(name, r"\d{1,9}", default)[0])
-
-    def size(self, name: str, default: int, least: int, most: int) -> int:
-        """Is for keys that only tune. As in Hadoop, a value beyond a limit means that limit."""
-        match = _SIZE.match(self.get(name))
-        value = int(match[1]) << 10 * " kmgt".index(match[2].lower() or " ") if match else default
-        return min(max(value, least), most)
-
-    def seconds(self, name: str, default: str) -> float:
-        number, unit = self._parsed(name, r"(\d{1,9}) *(ms|s|m|h)?", default).groups()
-        return max(int(number) * _UNIT_SECONDS[unit or "ms"], 1)
+    def upload_parameters(self) -> dict[str, str]:
+        encoding = {"ContentEncoding": self.content_encoding} if self.content_encoding else {}
+        return {**self.copy_parameters(), **encoding, "ContentType": "application/octet-stream"}
 
 
-def _variable(*names: str) -> str:
-    return next(filter(None, map(os.environ.get, names)), "").strip()
-
-
-def _profile(keys: BucketKeys) -> list[str]:
-    name = keys.get("auth.profile.name") or _variable("AWS_PROFILE") or "default"
-    path = keys.get("auth.profile.file") or _variable("AWS_SHARED_CREDENTIALS_FILE", "AWS_CREDENTIAL_PROFILES_FILE")
-    path = os.path.expanduser(path or "~/.aws/credentials")
-    profiles = configparser.RawConfigParser(strict=False)
-    try:
-        profiles.read(path)
-    except (configparser.Error, UnicodeError):  # The message would quote the file.
-        raise os_error(errno.EACCES, f"{path} is not a file of AWS profiles. Correct it") from None
-    fields = ("aws_access_key_id", "aws_secret_access_key", "aws_session_token")
-    return [profiles.get(name, field, fallback="") for field in fields]
-
-
-def _role(source: str) -> Credentials | None:
-    variables = {name: value for name in _ROLE_VARIABLES[source] if (value := _variable(name))}
-    if source == "container" and not any(name.endswith("_URI") for name in variables):
-        return None
-    if source == "web identity" and not {"AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_ROLE_ARN"} <= variables.keys():
-        return None
-    return Credentials(source, variables=tuple(variables.items()))
-
-
-def _from_source(source: str, keys: BucketKeys) -> Credentials | None:
-    if source == "keys":
-        access_key, secret_key, token = map(keys.get, ("access.key", "secret.key", "session.token"))
-    elif source == "variables":
-        access_key = _variable("AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY")
-        secret_key = _variable("AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY")
-        token = _variable("AWS_SESSION_TOKEN")
-    elif source == "profile":
-        access_key, secret_key, token = _profile(keys)
-    elif source in _ROLE_VARIABLES:
-        return _role(source)
-    else:
-        return Credentials(source)
-    return Credentials(source, access_key, secret_key, token) if access_key and secret_key else None
-
-
-def _sources_of(provider: str) -> tuple[str, ...]:
-    name = _PROVIDER_ENDING.sub("", provider.rpartition(".")[2])
-    if name not in _SOURCES_OF_PROVIDER:
-        raise needs_spark(f"The credentials provider {provider}")
-    return _SOURCES_OF_PROVIDER[name]
-
-
-def _credentials(bucket: str, keys: BucketKeys) -> Credentials:
-    providers = keys.get("aws.credentials.provider").replace(",", " ").split()
-    for sources in map(_sources_of, providers) if providers else [_DEFAULT_SOURCES]:
-        for source in sources:
-            if found := _from_source(source, keys):
-                return found
-    text = (
-        f"There are no credentials for the bucket {bucket}. Set fs.s3a.access.key and fs.s3a.secret.key, or "
-        "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name their source in fs.s3a.aws.credentials.provider, "
-        "such as IAMInstanceCredentialsProvider for an instance's role"
-    )
-    raise os_error(errno.EACCES, text)
-
-
-def _server(keys: BucketKeys) -> tuple[str, str, str]:
-    """Returns the scheme, the endpoint and the region."""
-    url = keys.get("endpoint") or _variable("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
+def _split_endpoint(url: str, usual_scheme: str, key: str) -> tuple[str, str]:
     scheme, _, endpoint = url.rstrip("/").rpartition("://")
-    scheme = scheme.lower() or ("https" if keys.flag("connection.ssl.enabled", "true") else "http")
+    scheme = scheme.lower() or usual_scheme
     if scheme not in ("http", "https") or "@" in endpoint:
-        raise os_error(errno.ENOTCONN, "fs.s3a.endpoint is not valid. Write it like https://HOST:PORT")
+        raise os_error(errno.ENOTCONN, f"fs.s3a.{key} is not valid. Write it like https://HOST:PORT")
+    return scheme, endpoint
+
+
+def _proxy_of_keys(keys: BucketKeys) -> str:
+    host = keys.get("proxy.host")
+    if not host:
+        return ""
+    scheme, usual_port = ("https", 443) if keys.flag("proxy.ssl.enabled", "false") else ("http", 80)
+    user, password = (quote(keys.get(name), safe="") for name in ("proxy.username", "proxy.password"))
+    login = f"{user}:{password}@" if user else ""
+    return f"{scheme}://{login}{host}:{keys.count('proxy.port', usual_port)}"
+
+
+def _proxy_of_variables(scheme: str, endpoint: str) -> str:
+    proxy = variable(f"{scheme}_proxy", f"{scheme.upper()}_PROXY")
+    return proxy if proxy and not urllib.request.proxy_bypass(endpoint.partition("/")[0]) else ""
+
+
+def _ca_bundle(profile: Profile) -> str:
+    path = os.path.expanduser(profile.setting("ca_bundle", "AWS_CA_BUNDLE"))
+    if path and not os.path.exists(path):
+        raise os_error(errno.ENOTCONN, f"{path} does not exist. Correct AWS_CA_BUNDLE, or the profile's ca_bundle")
+    path = path or variable("SSL_CERT_FILE")
+    return path and os.path.abspath(path)
+
+
+def _server(keys: BucketKeys, profile: Profile) -> Server:
+    usual_scheme = "https" if keys.flag("connection.ssl.enabled", "true") else "http"
+    scheme, endpoint = _split_endpoint(keys.get("endpoint") or profile.endpoint("s3"), usual_scheme, "endpoint")
     region = keys.get("endpoint.region")
     if of_aws := _AWS_ENDPOINT.fullmatch(endpoint):
         endpoint = ""
         region = region or of_aws[1]
-    return scheme, endpoint, region or _variable("AWS_REGION", "AWS_DEFAULT_REGION") or "us-east-1"
+    region = region or profile.setting("region", "AWS_REGION", "AWS_DEFAULT_REGION") or "us-east-1"
+    proxy = _proxy_of_keys(keys) or _proxy_of_variables(scheme, endpoint or f"s3.{region}.amazonaws.com")
+    return Server(scheme, endpoint, region, proxy, _ca_bundle(profile))
 
 
-def _encryption_headers(keys: BucketKeys) -> dict[str, str]:
+def _token_service(keys: BucketKeys, profile: Profile, store: Server) -> Server:
+    key = "assumed.role.sts.endpoint"
+    scheme, endpoint = _split_endpoint(keys.get(key) or profile.endpoint("sts"), "https", key)
+    region = keys.get(f"{key}.region") or store.region
+    proxy = _proxy_of_keys(keys) or _proxy_of_variables(scheme, endpoint or f"sts.{region}.amazonaws.com")
+    return Server(scheme, endpoint, region, proxy, store.ca_bundle)
+
+
+def _has_virtual_hosts(keys: BucketKeys, profile: Profile, server: Server) -> bool:
+    style = (profile.fields() or {}).get("s3") or {}
+    usual = "true" if style.get("addressing_style") == "path" else "false"
+    has_domain = not server.endpoint or _DOMAIN_NAME.fullmatch(server.endpoint)
+    return bool(has_domain and _HOST_LABEL.fullmatch(keys.bucket)) and not keys.flag("path.style.access", usual)
+
+
+def _retries(keys: BucketKeys) -> tuple[Retries, Retries]:
+    """Hadoop has one limit for itself and one for AWS's SDK. Returns the retries after failures and after throttling."""
+    given = [keys.count(name, _DEFAULT_RETRIES) for name in ("retry.limit", "attempts.maximum") if keys.get(name)]
+    limit = max(given, default=_DEFAULT_RETRIES)
+    throttled_limit = keys.count("retry.throttle.limit", _THROTTLED_RETRIES_FACTOR * limit)
+    return (
+        Retries(limit, keys.seconds("retry.interval", "500ms")),
+        Retries(throttled_limit, keys.seconds("retry.throttle.interval", "500ms")),
+    )
+
+
+def _encryption_parameters(keys: BucketKeys) -> dict[str, str]:
     algorithm = keys.get("encryption.algorithm", "server-side-encryption-algorithm").upper()
     if not algorithm:
         return {}
     if algorithm not in _ENCRYPTIONS:
         raise needs_spark(f"The setting fs.s3a.encryption.algorithm={algorithm}")
-    headers = {_ENCRYPTION_HEADER: _ENCRYPTIONS[algorithm]}
+    parameters = {"ServerSideEncryption": _ENCRYPTIONS[algorithm]}
     if algorithm.endswith("KMS"):
         if key := keys.get("encryption.key", "server-side-encryption.key"):
-            headers[f"{_ENCRYPTION_HEADER}-aws-kms-key-id"] = key
-        if context := keys.get("encryption.context"):
-            pairs = [pair.partition("=") for pair in context.split(",") if pair.strip()]
-            text = json.dumps({name.strip(): value.strip() for name, _, value in pairs})
-            headers[f"{_ENCRYPTION_HEADER}-context"] = base64.b64encode(text.encode()).decode()
-    return headers
+            parameters["SSEKMSKeyId"] = key
+        if context := keys.pairs("encryption.context"):
+            parameters["SSEKMSEncryptionContext"] = base64.b64encode(json.dumps(context).encode()).decode()
+    return parameters
 
 
-def _object_headers(keys: BucketKeys) -> Pairs:
-    headers = _encryption_headers(keys)
+def _object_parameters(keys: BucketKeys) -> Pairs:
+    parameters = _encryption_parameters(keys)
     if acl := keys.get("acl.default"):
-        headers["x-amz-acl"] = re.sub(r"(?<=[a-z])(?=[A-Z])", "-", acl).lower()
+        parameters["ACL"] = re.sub(r"(?<=[a-z])(?=[A-Z])", "-", acl).lower()
+    return tuple(parameters.items())
+
+
+def _request_headers(keys: BucketKeys) -> Pairs:
+    headers = {name: values.replace(";", ",") for name, values in keys.pairs("client.s3.custom.headers").items()}
+    if keys.flag("requester.pays.enabled", "false"):
+        headers["x-amz-request-payer"] = "requester"
     return tuple(headers.items())
+
+
+def _checksum_algorithm(keys: BucketKeys) -> str:
+    algorithm = keys.get("create.checksum.algorithm").upper().replace("_", "")
+    return "" if algorithm == "NONE" else algorithm
+
+
+def _conflict_mode(keys: BucketKeys) -> str:
+    is_used = keys.get("committer.name").lower() in _STAGING_COMMITTERS
+    return is_used and keys.get("committer.staging.conflict-mode").lower() or "append"
 
 
 def of_bucket(bucket: str, lookup: Lookup) -> S3Settings:
     keys = BucketKeys(bucket, lookup)
-    if keys.get("proxy.host"):
-        raise needs_spark("The setting fs.s3a.proxy.host")
-    object_headers = _object_headers(keys)
-    scheme, endpoint, region = _server(keys)
-    has_domain = not endpoint or bool(_DOMAIN_NAME.fullmatch(endpoint))
+    s3_ignored_keys.refuse_unsupported(keys)
+    object_parameters = _object_parameters(keys)
+    profile = s3_profiles.chosen(keys)
+    server = _server(keys, profile)
+    is_aws = not server.endpoint
+    retries, throttled_retries = _retries(keys)
     deletes_singly = keys.get("multiobjectdelete.enable").lower() == "false"
-    pays = keys.get("requester.pays.enabled").lower() == "true"
     return S3Settings(
-        credentials=_credentials(bucket, keys),
-        scheme=scheme,
-        endpoint=endpoint,
-        region=region,
-        has_virtual_hosts=has_domain and not keys.flag("path.style.access", "false"),
-        connect_seconds=keys.seconds("connection.establish.timeout", "5s"),
-        silence_seconds=keys.seconds("connection.timeout", "15s"),
-        attempts=keys.count("attempts.maximum", "4") + 1,
-        uses_fips=keys.get("endpoint.fips").lower() == "true",
+        sources=s3_providers.sources(keys, profile),
+        token_service=_token_service(keys, profile, server),
+        server=server,
+        has_virtual_hosts=_has_virtual_hosts(keys, profile, server),
+        uses_fips=keys.flag("endpoint.fips", "false") or (is_aws and profile.flag("use_fips_endpoint")),
+        uses_dual_stack=is_aws and profile.flag("use_dualstack_endpoint"),
+        may_change_region=keys.flag("cross.region.access.enabled", "true"),
+        connect_seconds=max(keys.seconds("connection.establish.timeout", "15s"), 1),
+        silence_seconds=max(keys.seconds("connection.timeout", "15s"), 1),
+        idle_seconds=keys.seconds("connection.idle.time", "60s"),
+        retries=retries,
+        throttled_retries=throttled_retries,
         part_bytes=keys.size("multipart.size", _DEFAULT_PART_BYTES, _LEAST_PART_BYTES, _MOST_PART_BYTES),
         keys_per_delete=1 if deletes_singly else keys.size("bulk.delete.page.size", 250, 1, _MOST_KEYS_PER_DELETE),
         user_agent=", ".join(filter(None, [keys.get("user.agent.prefix"), "Tusk"])),
-        request_headers=(("x-amz-request-payer", "requester"),) if pays else (),
-        object_headers=object_headers,
+        request_headers=_request_headers(keys),
+        object_parameters=object_parameters,
+        storage_class=keys.get("create.storage.class").upper(),
         content_encoding=keys.get("object.content.encoding"),
+        checksum_algorithm=_checksum_algorithm(keys),
+        validates_checksums=keys.flag("checksum.validation", "false"),
+        conflict_mode=_conflict_mode(keys),
     )

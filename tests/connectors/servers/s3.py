@@ -1,9 +1,11 @@
 """SeaweedFS and MinIO, which speak S3."""
 
+import collections
 import contextlib
 import http.client
 import http.server
 import json
+import random
 import signal
 import subprocess
 import sys
@@ -120,12 +122,15 @@ class _Forwarder(http.server.BaseHTTPRequestHandler):
     def _forward(self):
         body = self._body()
         self.server.requests.append((self.command, self.path))
-        status, headers, content = self.server.intercept(self) or self._answer_of_server(body)
+        status, headers, content = self._answer(body)
         self.send_response_only(status)
         for name, value in {"Content-Length": len(content), **headers}.items():
             self.send_header(name, value)
         self.end_headers()
         self.wfile.write(content)
+
+    def _answer(self, body):
+        return self.server.intercept(self) or self._answer_of_server(body)
 
     def _answer_of_server(self, body):
         with contextlib.closing(http.client.HTTPConnection(self.server.target)) as connection:
@@ -156,6 +161,67 @@ class Proxy(http.server.ThreadingHTTPServer):
     def server_close(self):
         self.shutdown()
         super().server_close()
+
+
+def _error(status, code):
+    return status, {}, f"<Error><Code>{code}</Code></Error>".encode()
+
+
+FAULTS = {
+    "throttles": _error(503, "SlowDown"),
+    "fails inside a 200": _error(200, "InternalError"),
+    "is unavailable inside a 200": _error(200, "ServiceUnavailable"),
+    "sends only a preamble": (200, {}, b'<?xml version="1.0" encoding="UTF-8"?>\n  \n'),
+    "sends nothing": (200, {}, b""),
+    "works but sends nothing": (200, {}, b""),
+    "hangs up": None,
+    "hangs up in the answer": None,
+    "drops the idle connection": None,
+}
+
+
+class _UnreliableForwarder(_Forwarder):
+    def _answer(self, body):
+        fault = self.server.next_fault(self)
+        self.close_connection = fault in ("hangs up in the answer", "drops the idle connection")
+        if fault == "hangs up":
+            raise ConnectionAbortedError
+        if fault == "works but sends nothing":
+            self._answer_of_server(body)
+        if answer := FAULTS.get(fault):
+            status, headers, content = answer
+            return status, headers, b"" if self.command == "HEAD" else content
+        status, headers, content = self._answer_of_server(body)
+        if fault == "hangs up in the answer":
+            return status, {"Content-Length": len(content), **headers}, content[: len(content) // 2]
+        return status, headers, content
+
+
+class Unreliable(Proxy):
+    """Answers a share of the requests with one of `faults`, but never the same request more than twice in a row."""
+
+    def __init__(self, server, seed, share=0.15, faults=tuple(FAULTS)):
+        self._random, self._share, self._faults = random.Random(seed), share, faults
+        self._in_a_row = collections.Counter()
+        self._server = server
+        self.caused = collections.Counter()
+        super().__init__(server)
+        self.RequestHandlerClass = _UnreliableForwarder
+
+    def next_fault(self, request):
+        what = request.command, request.path
+        if self._random.random() >= self._share or self._in_a_row[what] >= 2:
+            del self._in_a_row[what]
+            return None
+        self._in_a_row[what] += 1
+        fault = self._random.choice(self._faults)
+        self.caused[fault] += 1
+        return fault
+
+    def keys(self):
+        """Returns the server's keys, with short pauses."""
+        pauses = {"fs.s3a.retry.interval": "1ms", "fs.s3a.retry.throttle.interval": "1ms"}
+        return {**self._server.keys(), "fs.s3a.endpoint": self.url, **pauses}
 
 
 if __name__ == "__main__":
