@@ -30,7 +30,9 @@ SETTINGS = {"spark.sql.session.timeZone": ZONE}
 
 def plain(table):
     """Gives rows that JSON can hold and that compare exactly."""
-    rows = zip(*(column.to_pylist() for column in table.columns))
+    from tusk._tables.formats.invalid_bytes import in_array, replaced
+
+    rows = zip(*(in_array(column.combine_chunks(), replaced).to_pylist() for column in table.columns))
     # Older versions of pyarrow take their time zones from pytz.
     return [repr(row).replace("tzinfo=<UTC>", "tzinfo=zoneinfo.ZoneInfo(key='UTC')") for row in rows] or table.num_rows
 
@@ -249,7 +251,7 @@ class FormatsTest(unittest.TestCase):
         for field, data, expected in [
             ({"type": "string", "default": None}, counted(b"Oslo"), "Oslo"),
             ({"type": ["null", "int"], "default": "null"}, b"\2\6", 3),
-            ({"type": "string"}, counted(b"\xff"), "\ufffd"),
+            ({"type": "string"}, counted(b"\xff"), "\U000dffdf"),
             ({"type": enum}, b"\2", "ü"),
             ({"type": decimal}, counted(b"1"), b"1"),
         ]:

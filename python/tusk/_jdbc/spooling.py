@@ -21,6 +21,7 @@ from tusk._tables import bridges
 from tusk._tables.analysis.frames import Frame
 from tusk._tables.formats import columns
 from tusk._tables.formats.arrow_format import ArrowFormat, read_batches
+from tusk._tables.formats.invalid_bytes import in_batch, replaced
 from tusk._tables.plan import data_types as D
 from tusk.errors import SparkException
 
@@ -48,7 +49,7 @@ def spooled(session: Any, frame: Frame) -> Iterator[Callable[[], Iterator[pa.Rec
 
 def _chunks(batches: Iterable[pa.RecordBatch], schema: pa.Schema) -> Iterator[pa.RecordBatch]:
     """Joins small batches, since each costs several round trips."""
-    remaining = (columns.normalized(batch, schema) for batch in batches if len(batch))
+    remaining = (in_batch(columns.normalized(batch, schema), replaced) for batch in batches if len(batch))
     for first in remaining:
         chunk, size = [first], first.nbytes
         while size < _CHUNK_BYTES and (batch := next(remaining, None)):

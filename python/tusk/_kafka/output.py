@@ -83,7 +83,10 @@ class MessageColumns:
 
     @contextlib.contextmanager
     def computed(self, session: Session, frame: Frame) -> Iterator[Output]:
-        columns = [frame.columns[place] for place in self._places.values()]
+        columns = [
+            session.resolver.cast(frame.columns[place], D.BINARY) if name in ("key", "value") else frame.columns[place]
+            for name, place in self._places.items()
+        ]
         with tempfile.TemporaryFile(buffering=0, dir=session.context._driver.folder or ".") as file:
             output = Output(file, self._topic)
             with contextlib.closing(session.executor.batches(frame.node, columns)) as batches:

@@ -24,6 +24,7 @@ from tusk._tables import extensions, first_rows, local_data
 from tusk._tables.analysis.frames import Frame
 from tusk._tables.catalog.statements import run_statement
 from tusk._tables.commands import run_command
+from tusk._tables.formats import invalid_bytes
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan.expressions import Expr
 from tusk._tables.relations import RelationPlanner
@@ -121,7 +122,8 @@ class Client(core.SparkConnectClient):
             self.session.settings.require("binary results")
         yield frame.schema
         for batch in first_rows.batches(self.session.executor, frame, frame.text):
-            arrays = [*map(_with_distinct_names, batch.columns, frame.columns)]
+            shown = invalid_bytes.in_batch(batch, invalid_bytes.replaced)
+            arrays = [*map(_with_distinct_names, shown.columns, frame.columns)]
             yield pa.RecordBatch.from_arrays(arrays, frame.names) if frame.fields else batch
 
 

@@ -64,6 +64,13 @@ def data_frame_of_table(spark: SparkSession, table: pa.Table, schema: T.StructTy
     return spark._tables.data_frame(Frame.of(Memory(table, schema, spark.sparkContext.defaultParallelism)))
 
 
+def arrow_table(df: DataFrame) -> pa.Table:
+    """Unlike toArrow it leaves invalid bytes escaped, so that strings equal those that an `arrow_column` gets."""
+    frame = df._plan.frame
+    batches = df._session.tables.executor.batches(frame.node, frame.columns)
+    return pa.Table.from_batches(list(batches)).rename_columns(frame.names)
+
+
 def with_column(df: DataFrame, name: str, values: Column, metadata: dict[str, Any]) -> DataFrame:
     """withColumn and withMetadata in one step. The latter would take a dot in the name for a path."""
     from pyspark.sql.connect.plan import WithColumns

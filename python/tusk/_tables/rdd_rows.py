@@ -14,6 +14,7 @@ from pyspark.sql import types as T
 
 from tusk._fs import file_systems
 from tusk._tables import python_rows
+from tusk._tables.formats import invalid_bytes
 from tusk._tables.plan.data_types import arrow_type
 from tusk._worker.task import Task
 
@@ -58,4 +59,4 @@ def read_rows(schema: T.StructType, uris: Sequence[str]) -> Iterator[Any]:
     for uri in uris:
         with file_systems.open_file(uri) as stream:
             for batch in pq.ParquetFile(stream).iter_batches(_READ_ROWS, use_threads=False):
-                yield from python_rows.rows_of(batch, schema)
+                yield from python_rows.rows_of(invalid_bytes.checked(batch), schema)

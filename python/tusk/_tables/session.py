@@ -33,6 +33,7 @@ from tusk._tables.files import kept_files, writes
 from tusk._tables.files.scans import Files
 from tusk._tables.files.scratch import Scratch
 from tusk._tables.formats.binary_texts import binary_style
+from tusk._tables.formats.invalid_bytes import replaced_text
 from tusk._tables.functions.signatures import Signatures
 from tusk._tables.hadoop_keys import HadoopKeys
 from tusk._tables.hive.queries import HiveQueryParser
@@ -231,7 +232,8 @@ class Session:
         rows = self.rows(frame, most)
         if style := self.settings.get("spark.sql.binaryOutputStyle"):
             text = functools.partial(text, binary=binary_style(style))
-        return [[text(value, column.type, zone) for value, column in zip(row, frame.columns)] for row in rows]
+        texts = ([text(value, column.type, zone) for value, column in zip(row, frame.columns)] for row in rows)
+        return [list(map(replaced_text, row)) for row in texts]
 
     def explain(self, frame: Frame, mode: str) -> str:
         return redacted_text(self.settings, self._plans(frame, mode))

@@ -86,12 +86,15 @@ def encode(name: str, value: Any) -> bytes:
             pass
     elif name == class_of(value):
         if name == "Text":
-            text = value.encode()
-            return (bytes([len(text)]) if len(text) < 128 else _long_length(len(text))) + text
+            return encode_text(value.encode())
         if name == "BytesWritable":
             return struct.pack(">i", len(value)) + value
         return _encode_map(value) if name == "MapWritable" else b""
     raise TypeError(f"{value!r:.60} is no {name}: name the classes in saveAsNewAPIHadoopFile, or use saveAsPickleFile")
+
+
+def encode_text(text: bytes) -> bytes:
+    return (bytes([len(text)]) if len(text) < 128 else _long_length(len(text))) + text
 
 
 def _long_length(length: int) -> bytes:

@@ -19,7 +19,7 @@ from tusk._ml.features.vocabulary import WORD_BYTES, Vocabulary
 from tusk._ml.operators import Estimator, Model, Transformer
 from tusk._ml.params import Params, one_of
 from tusk._ml.storage import ModelReader, ModelWriter, schema_of
-from tusk._tables.extensions import arrow_column
+from tusk._tables.extensions import arrow_column, arrow_table
 
 if TYPE_CHECKING:
     from pyspark.sql import Column, DataFrame
@@ -57,7 +57,7 @@ def _label_counts(df: DataFrame, names: Sequence[str]) -> list[dict[str, int]]:
     inputs = [_training_labels(df, name) for name in names]
     numbered = df.select(F.posexplode(F.array(*inputs))) if len(inputs) > 1 else df.select(F.lit(0), *inputs)
     counted = numbered.toDF("position", "label").groupBy("position", "label").count()
-    table = counted.limit(limits.model_bytes() // WORD_BYTES + 1).toArrow()
+    table = arrow_table(counted.limit(limits.model_bytes() // WORD_BYTES + 1))
     limits.check_size(len(table) * WORD_BYTES, f"The first labels of {', '.join(names)}", "index fewer distinct values")
     counts: list[dict[str, int]] = [{} for _ in names]
     for position, label, count in zip(*table.drop_null().to_pydict().values()):

@@ -18,7 +18,7 @@ from tusk._ml.features.vocabulary import WORD_BYTES, Vocabulary
 from tusk._ml.operators import Estimator, Model, Transformer
 from tusk._ml.params import Params, above, at_least
 from tusk._ml.storage import ModelReader, ModelWriter, schema_of
-from tusk._tables.extensions import arrow_column
+from tusk._tables.extensions import arrow_column, arrow_table
 from tusk._tables.formats.vectors import sparse_column
 
 if TYPE_CHECKING:
@@ -89,7 +89,7 @@ class CountVectorizer(Estimator):
         totals = counts.groupBy("term").agg(F.sum("occurrences").alias("total"), F.count("*").alias("documents"))
         eligible = totals.where(totals.term.isNotNull() & totals.documents.between(*self._document_bounds(df)))
         most = min(self.params.vocabSize, limits.model_bytes() // WORD_BYTES + 1)
-        terms = eligible.orderBy(totals.total.desc(), "term").limit(most).toArrow()["term"]
+        terms = arrow_table(eligible.orderBy(totals.total.desc(), "term").limit(most))["term"]
         limits.check_size(len(terms) * WORD_BYTES, "The first words of the vocabulary", "lower vocabSize")
         return CountVectorizerModel(self.params, terms.to_pylist())
 

@@ -10,6 +10,7 @@ from tusk._streams.interfaces import Destination, QueryContext, Sink
 from tusk._tables.analysis.frames import Frame
 from tusk._tables.formats.options import Options
 from tusk._tables.session import Session
+from tusk._tables.formats.invalid_bytes import in_batch, replaced
 from tusk._tables.show import text_table
 from tusk._tables.value_text import python_values, text_of
 
@@ -31,7 +32,7 @@ class _Printer:
         for batch in self._session.executor.batches(frame.node, frame.columns):
             count += len(batch)
             if len(first) <= self._most_rows:
-                first += zip(*map(python_values, batch[: self._most_rows + 1].columns))
+                first += zip(*map(python_values, in_batch(batch[: self._most_rows + 1], replaced).columns))
         zone = self._session.settings.zone
         texts = [[text_of(value, column.type, zone) for value, column in zip(row, frame.columns)] for row in first]
         table = text_table(frame.names, texts, self._most_rows, self._width, vertical=False)

@@ -19,6 +19,7 @@ from tusk._client.errors import analysis_error
 from tusk._streams.interfaces import Offset, QueryContext, Stream, StreamReader, reject_schema
 from tusk._streams.metadata_log import MetadataLog
 from tusk._streams.progress import now_ms
+from tusk._tables.formats import invalid_bytes
 from tusk._tables.formats.options import Options
 from tusk._tables.plan import data_types as D
 from tusk._tables.session import Session
@@ -73,9 +74,10 @@ class _Receiver:
 
     def _receive(self) -> None:
         try:
-            with self._socket, self._socket.makefile(encoding="utf-8", errors="replace") as text:
+            with self._socket, self._socket.makefile(encoding="utf-8", errors="surrogateescape") as text:
                 while not self._is_closed and (line := text.readline(_LONGEST_LINE + 1)):
-                    self._add(line.removesuffix("\n"))
+                    data = line.removesuffix("\n").encode(errors="surrogateescape")
+                    self._add(invalid_bytes.escaped(data).decode())
         except ConnectionError:
             pass
         except (OSError, ValueError) as failure:

@@ -41,7 +41,8 @@ _EMPTY_SET_HAS_A_ROW = "spark.sql.analyzer.lowerEmptyGroupingSetToGlobalAggregat
 def partition_of(resolver: Resolver, keys: Sequence[Expr], count: int) -> Expr:
     """Is Spark's partition, except for the decimals that `hash` refuses."""
     keys = [resolver.cast(key, D.STRING) if getattr(key.type, "precision", 0) > 18 else key for key in keys]
-    return resolver.sql(f"pmod($0, {count})", resolver.call("hash", *keys))
+    arguments = ", ".join(f"${at}" for at in range(len(keys)))
+    return resolver.sql(f"pmod(hash({arguments}), {count})", *keys)
 
 
 def has_aggregate(expr: Expr) -> bool:

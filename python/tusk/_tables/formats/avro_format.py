@@ -17,7 +17,7 @@ import zstandard
 from pyspark.sql import types as T
 
 from tusk._client.errors import refusal
-from tusk._tables.formats import columns, kernels, streams, typed_files
+from tusk._tables.formats import columns, invalid_bytes, kernels, streams, typed_files
 from tusk._tables.formats.avro_schemas import StoredType, avro_type, stored_type
 from tusk._tables.formats.base import FileWriter, Format, RunOnSplits, Split
 from tusk._tables.formats.options import Options
@@ -210,7 +210,7 @@ class _Writer:
         batch = columns.normalized(batch, self._schema)
         if self._rebases:
             typed_files.check_written_calendar(batch)
-        rows = batch.to_struct_array()
+        rows = invalid_bytes.in_batch(batch, invalid_bytes.restored).to_struct_array()
         for start in range(0, len(rows), _BLOCK_ROWS):
             records = kernels.run("EncodeAvro", rows.slice(start, _BLOCK_ROWS), pa.binary(), schema=self._words)
             count = _encoded("long", len(records))

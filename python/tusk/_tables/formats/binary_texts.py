@@ -6,10 +6,11 @@ import base64
 from collections.abc import Callable
 
 from tusk._client.errors import error
+from tusk._tables.formats import invalid_bytes
 
 BinaryStyle = Callable[[bytes], str]
 _STYLES: dict[str, BinaryStyle] = {
-    "UTF-8": lambda data: data.decode(errors="replace"),
+    "UTF-8": lambda data: invalid_bytes.escaped(data).decode(),
     "BASIC": lambda data: str(list(memoryview(data).cast("b"))),
     "BASE64": lambda data: base64.b64encode(data).decode().rstrip("="),
     "HEX": lambda data: data.hex().upper(),

@@ -15,10 +15,10 @@ import pyarrow as pa
 from pyspark.sql import types as T
 
 from tusk._client.errors import refusal
-from tusk._tables.formats import columns, streams
+from tusk._tables.formats import columns, invalid_bytes, streams
 from tusk._tables.formats.base import FileWriter, Split
 from tusk._tables.formats.hive_text_format import HiveTextFormat
-from tusk._worker.writables import decode, encode
+from tusk._worker.writables import decode, encode, encode_text
 
 _MAGIC = b"SEQ\x06"
 _PACKAGE = "org.apache.hadoop.io."
@@ -60,8 +60,8 @@ class _Reader:
     def _values(self, packed: bytes, count: int) -> Iterator[str]:
         source = io.BytesIO(self._unpack(packed))
         for _ in range(count):
-            value = decode(self._value_class, source)
-            yield value if isinstance(value, str) else value.decode(errors="replace")
+            length = decode("VIntWritable" if self._value_class == "Text" else "IntWritable", source)
+            yield invalid_bytes.escaped(_read(source, length)).decode()
 
     def __iter__(self) -> Iterator[str]:
         file = self._file
@@ -97,7 +97,7 @@ class _Writer:
             if len(self._pending) >= _SYNC_INTERVAL:
                 self._stream.write(bytes(self._pending))
                 self._pending[:] = struct.pack(">i", _SYNC) + self._marker
-            record = _EMPTY_KEY + encode("Text", line)
+            record = _EMPTY_KEY + encode_text(invalid_bytes.restored(line.encode()))
             self._pending += struct.pack(">ii", len(record), len(_EMPTY_KEY)) + record
 
     def close(self) -> None:

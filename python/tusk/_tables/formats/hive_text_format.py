@@ -16,7 +16,7 @@ from pyspark.sql import types as T
 from tusk._client.errors import analysis_error, refusal
 from tusk._java import number_text
 from tusk._properties import is_true
-from tusk._tables.formats import columns, streams, text_values
+from tusk._tables.formats import columns, invalid_bytes, streams, text_values
 from tusk._tables.formats.base import FileWriter, Format, RunOnSplits, Split
 from tusk._tables.formats.options import Options, bad_option
 from tusk._tables.formats.text_format import lines_of
@@ -39,11 +39,10 @@ def _character(text: str) -> str:
 
 
 def _bytes_of(text: str) -> bytes:
-    with contextlib.suppress(ValueError):
-        return (
-            base64.b64decode(text + "==", validate=False) if re.fullmatch(r"[A-Za-z0-9+/]*=*", text) else text.encode()
-        )
-    return text.encode()
+    if re.fullmatch(r"[A-Za-z0-9+/]*=*", text):
+        with contextlib.suppress(ValueError):
+            return base64.b64decode(text + "==", validate=False)
+    return invalid_bytes.restored(text.encode())
 
 
 def _levels(kind: T.DataType) -> int:
@@ -222,4 +221,4 @@ class HiveTextFormat(Format):
         # The lines that a reader will skip must not be rows.
         header = b"\n" * self._header_lines
         footer = b"\n" * self._footer_lines
-        return streams.TextWriter(stream, self._given, lines, header=header, footer=footer)
+        return streams.TextWriter(stream, self._given, lines, "utf-8", header, footer, invalid_bytes.restored)

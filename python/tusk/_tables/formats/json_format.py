@@ -13,7 +13,7 @@ import pyarrow.compute as pc
 from pyspark.sql import types as T
 
 from tusk._client.errors import refusal
-from tusk._tables.formats import columns, json_inference, kernels, streams, udts
+from tusk._tables.formats import columns, invalid_bytes, json_inference, kernels, streams, udts
 from tusk._tables.formats.base import FileWriter, RunOnSplits, Split
 from tusk._tables.formats.json_columns import JsonColumns
 from tusk._tables.formats.json_parser import NOTHING, JsonParser
@@ -53,10 +53,13 @@ class JsonFormat(RecordFormat):
 
     def _records(self, split: Split) -> Iterator[pa.Array]:
         if not self._is_multiline:
-            yield from map(self._lines, streams.line_blocks(split, self._separator, self._encoding))
+            blocks = streams.line_blocks(split, self._separator, self._encoding, invalid_bytes.escaped)
+            yield from map(self._lines, blocks)
         elif data := streams.whole_file(split):
             encoding = self._encoding if self._given.get("encoding", "charset") else json.detect_encoding(data)
-            yield streams.as_array(b"".join(streams.transcoded([data], encoding)).removeprefix(codecs.BOM_UTF8))
+            is_utf8 = encoding.startswith("utf-8")
+            text = invalid_bytes.escaped(data) if is_utf8 else b"".join(streams.transcoded([data], encoding))
+            yield streams.as_array(text.removeprefix(codecs.BOM_UTF8))
 
     def _lines(self, block: bytes) -> pa.Array:
         if self._separator:

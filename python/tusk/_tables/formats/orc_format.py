@@ -21,7 +21,7 @@ from pyspark.sql import types as T
 from tusk._client.errors import refusal
 from tusk._java import system_properties
 from tusk._java.time_zones import configured_zone, machine_zone
-from tusk._tables.formats import columns, streams, typed_files, zone_offsets
+from tusk._tables.formats import columns, invalid_bytes, streams, typed_files, zone_offsets
 from tusk._tables.formats.base import ORC_BY_POSITION, FileWriter, Format, RunOnSplits, Split
 from tusk._tables.formats.options import Options
 from tusk._tables.formats.time_columns import INSTANT, WALL_CLOCK
@@ -211,6 +211,7 @@ class _Writer:
     def write(self, batch: pa.RecordBatch) -> None:
         pairs = zip(columns.normalized(batch, self._schema).columns, self._stored)
         arrays = [columns.conformed(array, field.type, self._convert) for array, field in pairs]
+        arrays = [invalid_bytes.in_array(array, invalid_bytes.restored) for array in arrays]
         self._writer.write(pa.Table.from_arrays(arrays, schema=self._stored))
 
     def close(self) -> None:

@@ -15,7 +15,16 @@ from pyspark.sql import types as T
 from tusk._client.errors import analysis_error, refusal
 from tusk._fs import file_systems
 from tusk._tables import task_limits
-from tusk._tables.formats import columns, parquet_chunks, parquet_fields, parquet_footers, streams, typed_files, udts
+from tusk._tables.formats import (
+    columns,
+    invalid_bytes,
+    parquet_chunks,
+    parquet_fields,
+    parquet_footers,
+    streams,
+    typed_files,
+    udts,
+)
 from tusk._tables.formats.base import FileWriter, Format, RunOnSplits, Split
 from tusk._tables.formats.options import Options
 
@@ -243,7 +252,7 @@ class _Writer:
                 typed_files.check_written_calendar(rows)
             if self._schema.in_file is not self._schema.arrow:
                 rows = parquet_fields.converted(rows, self._schema.in_file)
-            self._batches.append(rows)
+            self._batches.append(invalid_bytes.in_batch(rows, invalid_bytes.restored))
             self._bytes += self._batches[-1].nbytes + 512 * batch.num_columns  # Even a tiny array costs that much.
         if self._bytes >= self._group_bytes:
             self._flush()

@@ -18,6 +18,7 @@ import pyarrow as pa
 
 from tusk._client.errors import error, refusal
 from tusk._fs import file_systems
+from tusk._tables.formats import invalid_bytes
 from tusk._tables.formats.base import Split
 from tusk._tables.formats.options import Options
 
@@ -177,13 +178,8 @@ def transcoded(pieces: Iterable[bytes], encoding: str) -> Iterator[bytes]:
 
 
 def valid_utf8(data: bytes) -> bytes:
-    if data.isascii():
-        return data
-    try:
-        as_array(data).validate(full=True)
-        return data
-    except pa.ArrowInvalid:
-        return data.decode(errors="replace").encode()
+    """Has U+FFFD in place of invalid bytes."""
+    return data if data.isascii() or invalid_bytes.is_valid(data) else data.decode(errors="replace").encode()
 
 
 def whole_lines(pieces: Iterable[bytes], separator: bytes | None, uri: str) -> Iterator[bytes]:
@@ -208,7 +204,9 @@ def whole_lines(pieces: Iterable[bytes], separator: bytes | None, uri: str) -> I
         yield rest
 
 
-def line_blocks(split: Split, separator: str | None = None, encoding: str = "utf-8") -> Iterator[bytes]:
+def line_blocks(
+    split: Split, separator: str | None = None, encoding: str = "utf-8", mend: Callable[[bytes], bytes] = valid_utf8
+) -> Iterator[bytes]:
     """Gives valid UTF-8 without a byte order mark. Each line ends with the separator, or without one with LF."""
     if encoding.startswith(("utf-16", "utf-32")):
         raise refusal(f"Reading the encoding {encoding} without multiLine")
@@ -217,7 +215,7 @@ def line_blocks(split: Split, separator: str | None = None, encoding: str = "utf
     for index, block in enumerate(whole_lines(chunks(split, raw_separator), raw_separator, split.uri)):
         if index == 0 and split.start == 0:
             block = block.removeprefix(codecs.BOM_UTF8)
-        block = valid_utf8(block) if encoding == "utf-8" else block.decode(encoding, "replace").encode()
+        block = mend(block) if encoding == "utf-8" else block.decode(encoding, "replace").encode()
         if separator is None and b"\r" in block:
             block = block.replace(b"\r\n", b"\n").replace(b"\r", b"\n")
         if block:
@@ -250,7 +248,10 @@ def compression_extension(options: Options) -> str:
 
 
 class TextWriter:
-    """Encodes and compresses `header`, the lines with their ends that `lines_of` makes of each batch, and `footer`."""
+    """Encodes and compresses `header`, the lines with their ends that `lines_of` makes of each batch, and `footer`.
+
+    `unescape` says what becomes of the invalid bytes in strings.
+    """
 
     def __init__(
         self,
@@ -260,8 +261,10 @@ class TextWriter:
         encoding: str = "utf-8",
         header: bytes = b"",
         footer: bytes = b"",
+        unescape: Callable[[bytes], bytes] = invalid_bytes.replaced,
     ) -> None:
         self._footer = footer
+        self._unescape = unescape
         self._stream, self._lines_of = stream, lines_of
         self._mark = codecs.BOM_UTF16_BE if encoding == "utf-16" else b""
         self._encoding = f"{encoding}-be" if encoding in ("utf-16", "utf-32") else encoding
@@ -285,7 +288,7 @@ class TextWriter:
             size = batch.get_total_buffer_size()
         step = max(1, batch.num_rows * BLOCK_BYTES // max(size, 1))
         for start in range(0, batch.num_rows, step):
-            self._put(joined_bytes(self._lines_of(batch.slice(start, step))))
+            self._put(self._unescape(joined_bytes(self._lines_of(batch.slice(start, step)))))
 
     def close(self) -> None:
         with self._stream:

@@ -11,13 +11,13 @@ from pyspark.sql import types as T
 
 from tusk._client.errors import analysis_error, error
 from tusk._fs.file_systems import shown
-from tusk._tables.formats import columns, streams
+from tusk._tables.formats import columns, invalid_bytes, streams
 from tusk._tables.formats.base import FileWriter, Format, RunOnSplits, Split
 from tusk._tables.formats.options import Options
 
 
 def lines_of(split: Split, separator: str | None) -> Iterator[pa.Array]:
-    for block in streams.line_blocks(split, separator):
+    for block in streams.line_blocks(split, separator, mend=invalid_bytes.escaped):
         yield pc.split_pattern(pa.array([block], pa.binary()).view(pa.string()), separator or "\n").values[:-1]
 
 
@@ -51,7 +51,7 @@ class TextFormat(Format):
             for lines in lines_of(split, self._separator):
                 yield columns.batch_of([lines] * len(wanted), target, len(lines))
         elif split.file_size:
-            text = pa.array([streams.valid_utf8(streams.whole_file(split))], pa.string())
+            text = pa.array([invalid_bytes.escaped(streams.whole_file(split))], pa.string())
             yield columns.batch_of([text] * len(wanted), target, 1)
 
     def check_writable(self, schema: T.StructType) -> None:
@@ -66,7 +66,7 @@ class TextFormat(Format):
             texts = columns.conformed(batch.column(0), pa.string())
             return columns.concatenated(texts.fill_null(""), self._separator or "\n")
 
-        return streams.TextWriter(stream, self._given, lines)
+        return streams.TextWriter(stream, self._given, lines, unescape=invalid_bytes.restored)
 
 
 class BinaryFileFormat(Format):

@@ -12,7 +12,7 @@ import pyarrow.compute as pc
 from pyspark.sql import types as T
 
 from tusk._client.errors import analysis_error, error, refusal
-from tusk._tables.formats import columns, streams
+from tusk._tables.formats import columns, invalid_bytes, streams
 from tusk._tables.formats.base import Format, Split
 from tusk._tables.formats.options import Options
 
@@ -124,10 +124,8 @@ def widened(array: pa.Array, kind: pa.DataType) -> pa.Array:
     if types.is_duration(source):
         array, source = array.view(pa.int64()), pa.int64()
     if source in _TEXTS + _BYTES or types.is_fixed_size_binary(source):
-        if kind == pa.string():  # Readers do not check that strings are UTF-8, and the cast from bytes does.
-            with contextlib.suppress(pa.ArrowInvalid):
-                return array.cast(pa.binary()).cast(kind)
-            return columns.mapped(array.cast(pa.binary()), lambda data: data.decode(errors="replace"), kind)
+        if kind == pa.string():  # Readers do not check that strings are UTF-8.
+            return invalid_bytes.escaped_array(array)
         fits = kind == pa.binary()
     elif types.is_integer(source):
         is_long = source.bit_width == 64 or source == pa.uint32()

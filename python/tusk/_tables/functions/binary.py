@@ -17,8 +17,10 @@ from pyspark.sql import types as T
 
 from tusk._client.errors import error, refusal
 from tusk._tables.formats.columns import only
+from tusk._tables.formats.invalid_bytes import replaced_text
 from tusk._tables.functions import labels
 from tusk._tables.functions.registry import Call, Nullable, define, known_value, passed_on, template
+from tusk._tables.functions.string_bytes import on_bytes
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan.expressions import Expr, failing, literal
 
@@ -32,10 +34,10 @@ _AES = "binary|string, binary|string, string?, string?, binary|string?"
 passed_on("md5 sha sha1 crc32 bitmap_count", "binary")
 
 passed_on("bin", "bigint")
-passed_on("hex", "bigint|binary|string")
+define("hex", "bigint|binary|string")(on_bytes)
 passed_on("unhex", "string", nullable=Nullable.ALWAYS)
 passed_on("unbase64", "string")
-passed_on("make_valid_utf8 validate_utf8 try_validate_utf8", "string|binary", nullable=Nullable.ALWAYS)
+define("make_valid_utf8 validate_utf8 try_validate_utf8", "string|binary", nullable=Nullable.ALWAYS)(on_bytes)
 passed_on(
     "aes_encrypt",
     f"{_AES}, binary|string?",
@@ -45,7 +47,7 @@ passed_on(
 
 passed_on("st_geogfromwkb st_geomfromwkb", "binary, int?")
 passed_on("st_asbinary st_srid st_setsrid", "any, any?")
-template("is_valid_utf8", "string|binary", "CASE WHEN $0 IS NOT NULL THEN sail_is_valid_utf8($0) END")
+template("is_valid_utf8", "string|binary", "CASE WHEN $0 IS NOT NULL THEN sail_is_valid_utf8($0::binary) END")
 
 
 @define("base64", "binary", nullable=Nullable.WITH_ARGUMENTS)
@@ -70,7 +72,7 @@ def _recoded(takes_any: bool, errors: str, value: str | bytes, charset: str) -> 
     try:
         if isinstance(value, str):
             mark = "\ufeff" if value and charset.upper() == "UTF-16" else ""
-            return (mark + value).encode(codec, errors)
+            return (mark + replaced_text(value)).encode(codec, errors)
         has_mark = value.startswith((codecs.BOM_UTF16_BE, codecs.BOM_UTF16_LE, codecs.BOM_UTF32_BE))
         return value.decode(charset if has_mark else codec, errors)
     except UnicodeError:

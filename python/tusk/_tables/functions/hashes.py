@@ -15,7 +15,7 @@ from pyspark.sql import types as T
 
 from tusk._client.errors import refusal
 from tusk._java import murmur3
-from tusk._tables.formats import kernels
+from tusk._tables.formats import invalid_bytes, kernels
 from tusk._tables.formats.columns import leaves_of
 from tusk._tables.functions import durations
 from tusk._tables.functions.registry import Call, define
@@ -103,7 +103,7 @@ def _hashed_column(result: T.DataType, kind: T.StructType, rows: pa.Array) -> pa
     has_large_types = any(leaf in (pa.large_string(), pa.large_binary()) for leaf in leaves_of(rows.type))
     if has_large_types or D.contains(kind, _UNKNOWN_TO_KERNEL):
         return row_by_row(partial(_hashed, D.BITS[result], kind), result)(rows)
-    return kernels.run("HashValues", rows, D.arrow_type(result))
+    return kernels.run("HashValues", invalid_bytes.in_array(rows, invalid_bytes.restored), D.arrow_type(result))
 
 
 def _plain_values(c: Call, value: Expr) -> list[Expr]:
@@ -115,6 +115,10 @@ def _plain_values(c: Call, value: Expr) -> list[Expr]:
         return [c.sql(f"($0 * {10**kind.scale}L)::bigint", value)]
     if isinstance(kind, D.ANSI_INTERVALS):
         return [sail_cast(durations.amount_of(value), D.INT if isinstance(kind, _FOUR_BYTES) else D.LONG)]
+    if kind == D.STRING and not c.resolver.in_template:  # Any hash will do for a bucket.
+        return [c.cast(value, D.BINARY)]
+    if c.name == "xxhash64" and isinstance(kind, T.ArrayType) and kind.elementType == D.STRING:  # No kernel sees it.
+        return [c.cast(value, T.ArrayType(D.BINARY))]
     return [c.cast(value, D.INT) if kind == D.NULL else with_one_nan(value)]
 
 

@@ -15,6 +15,7 @@ from tusk._tables.formats import kernels
 from tusk._tables.formats.columns import completed, patched
 from tusk._tables.functions import labels, old_views
 from tusk._tables.functions.registry import Build, Call, Nullable, define, known_value, passed_on, template
+from tusk._tables.functions.string_bytes import on_bytes, with_replacements
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan import expressions as E
 from tusk._tables.plan.expressions import Expr, case, literal, sail_cast, test
@@ -31,10 +32,9 @@ _END_OF_CASED_LETTERS = 0x20000  # The planes of Unicode from here on have no le
 _LATIN_1 = literal("ISO-8859-1")
 
 passed_on("lcase lower ucase upper soundex", "string")
-passed_on("ascii", "string", D.INT)
 passed_on("length len char_length character_length", "string|binary", D.INT)
-passed_on("bit_length octet_length", "string|binary")
-passed_on("quote url_encode url_decode try_url_decode luhn_check", "string", nullable=Nullable.ALWAYS)
+define("bit_length octet_length", "string|binary")(on_bytes)
+passed_on("quote url_decode try_url_decode luhn_check", "string", nullable=Nullable.ALWAYS)
 passed_on("find_in_set", "string, string")
 passed_on("levenshtein", "string, string, int?", D.INT)
 passed_on("repeat", "string, int")
@@ -47,6 +47,16 @@ passed_on("str_to_map", "string, string = ',', string = ':'")
 template("left", "string|binary, int", "substring($0, 1, $1)", nullable=Nullable.WITH_ARGUMENTS)
 template("right", "string, int", "if($1 <= 0, left($0, 0), substring($0, -$1))", nullable=Nullable.ALWAYS)
 template("char chr", "bigint", "if($0 < 0, '', sail_chr($0 & 255))", nullable=Nullable.WITH_ARGUMENTS)
+
+
+@define("ascii", "string")
+def _ascii(c: Call) -> Expr:
+    return sail_cast(c.sail(c.name, with_replacements(c.args[0])), D.INT)
+
+
+@define("url_encode", "string", nullable=Nullable.ALWAYS)
+def _url_encode(c: Call) -> Expr:
+    return c.sail(c.name, with_replacements(c.args[0]))
 
 
 def _is_on_bytes(c: Call) -> bool:

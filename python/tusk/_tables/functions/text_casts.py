@@ -29,7 +29,7 @@ from tusk._tables.formats.time_patterns import (
     parse_timestamp,
     pattern_of,
 )
-from tusk._tables.functions import durations, nested_texts
+from tusk._tables.functions import durations, nested_texts, string_bytes
 from tusk._tables.functions.durations import amount_of
 from tusk._tables.functions.registry import Call, known_value
 from tusk._tables.plan import data_types as D
@@ -129,8 +129,8 @@ def to_string(c: Call, expr: Expr) -> Expr:
         )
     if isinstance(expr.type, D.DATETIMES):
         return _moment_text(c, expr)
-    if expr.type == D.BINARY:  # Sail's cast fails for bytes that are no UTF-8.
-        return c.sail("make_valid_utf8", expr)
+    if expr.type == D.BINARY:
+        return string_bytes.string_of(expr)
     return sail_cast(expr, D.STRING)
 
 
@@ -218,7 +218,7 @@ def _usual_date_or(text: Expr, otherwise: Expr) -> Expr:
 def from_string(c: Call, text: Expr, kind: T.DataType, is_tried: bool) -> Expr:
     or_null = is_tried or not c.ansi
     if kind == D.BINARY:
-        return sail_cast(text, kind)
+        return string_bytes.bytes_of(text)
     if kind == D.BOOLEAN and c.settings.is_hive:
         return c.sql("lower($0) NOT IN ('false', 'off', 'no', '0', '')", text)
     if isinstance(kind, T.DecimalType):

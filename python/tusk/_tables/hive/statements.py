@@ -13,6 +13,7 @@ from tusk._tables.analysis.frames import Field, Frame
 from tusk._tables.catalog import partitions
 from tusk._tables.catalog.statements import Statements
 from tusk._tables.catalog.store import as_statement_failure
+from tusk._tables.formats.invalid_bytes import replaced_text
 from tusk._tables.hive import reports
 from tusk._tables.hive.alterations import Alterations
 from tusk._tables.hive.indexes import Indexes
@@ -79,7 +80,8 @@ class _HiveStatements(Macros, Alterations, Writes, Indexes, Statements):
 
     def _result_of(self, frame: Frame, header: Sequence[str]) -> Result:
         zone = self.session.settings.zone
-        return Result(header, (line_of(row, frame.schema, zone) for row in self.session.each_row(frame)))
+        lines = (line_of(row, frame.schema, zone) for row in self.session.each_row(frame))
+        return Result(header, map(replaced_text, lines))
 
     def _query_result(self) -> Result:
         query = self.query()

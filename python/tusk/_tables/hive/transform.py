@@ -16,6 +16,7 @@ from pyspark.sql import types as T
 from tusk._client.errors import analysis_error
 from tusk._fs import file_systems
 from tusk._tables.analysis.frames import Frame
+from tusk._tables.formats import invalid_bytes
 from tusk._tables.hive.values import line_of
 from tusk._tables.plan import data_types as D
 
@@ -63,7 +64,7 @@ class Script:
         with tempfile.TemporaryFile() as rows, tempfile.TemporaryFile() as output:
             for row in session.each_row(frame):
                 line = line_of(row, frame.schema, zone, "\\N", self.input_separator)
-                rows.write(f"{line}\n".encode())
+                rows.write(invalid_bytes.restored(f"{line}\n".encode()))
             rows.seek(0)
             self._run(session.added_files, rows, output)
             output.seek(0)
