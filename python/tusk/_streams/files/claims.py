@@ -119,8 +119,8 @@ def check_shared(own: Claim) -> None:
 @contextlib.contextmanager
 def _shared(own: Claim) -> Iterator[None]:
     folder = own.shared_folder()
-    # The source may be a single file, or the user may have rights only on the folders that a pattern matches.
-    with contextlib.suppress(FileExistsError, NotADirectoryError, PermissionError):
+    # The query must also start if the folder's quota is used up, or its rights cover only what a pattern matches.
+    with contextlib.suppress(OSError):
         fs.make_folders(folder)
         with atomic_file(f"{folder}/{own.query}", replace=True) as file:
             file.write(own.encode())
