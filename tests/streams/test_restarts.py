@@ -62,7 +62,7 @@ class CleanSourceTest(RestartCase):
         command = [sys.executable, "-c", program, self.input]
         with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment) as other:
             other.stdout.readline()
-            with self.fails("The query other reads"):
+            with self.fails("the query other reads"):
                 self.start(cleanSource="delete")
             other.kill()
         self.start(cleanSource="delete")

@@ -163,11 +163,12 @@ class StreamingQueryManager(streaming.StreamingQueryManager):
 
     def _close(self) -> None:
         executions = [query._execution for query in self.active]
+        has_crashed = hasattr(sys, "last_value") and not hasattr(sys, "ps1")  # Its error must stay the last line.
         for execution in executions:
             name = execution.query.name or execution.query.id
-            print(
-                f"warning: the query {name} ends with the session: call awaitTermination() or stop()", file=sys.stderr
-            )
+            if not has_crashed:
+                text = f"the query {name} ends with the session: call awaitTermination() or stop()"
+                print(f"warning: {text}", file=sys.stderr)
             execution.query.stopping.set()
             execution.batches.cancelled.set()
         for execution in executions:

@@ -83,8 +83,8 @@ def _may_share_files(first: Claim, second: Claim) -> bool:
 def _check_against(own: Claim, other: Claim, hint: str = "") -> None:
     if other.query != own.query and (own.cleans or other.cleans) and _may_share_files(own, other):
         text = (
-            f"The query {other.query} reads {fs.shown(other.uri)} too, so cleanSource would remove files that one of "
-            f"the two has not read. Stop it, remove that option, or write both outputs in one foreachBatch.{hint}"
+            f"cleanSource would remove files that one of two queries has not read: the query {other.query} reads "
+            f"{fs.shown(other.uri)} too. Stop it, remove that option, or write both outputs in one foreachBatch.{hint}"
         )
         raise error("SparkException", "STREAMING_SOURCE_CONFLICT", text)
 
