@@ -85,8 +85,8 @@ def take_options(uris: Iterable[str], options: Mapping[str, str]) -> dict[str, s
 def _of_program(context: SparkContext, bucket: str) -> S3Settings:
     options = context._hadoop.bucket_options.get(bucket, {})
     session = SparkContext._active_session()
-    conf = session.conf if session else context._conf
-    of_session = {key: value for key, value in conf.getAll() if S3_PREFIX in key}
+    pairs = session.conf.getAll.items() if session else context._conf.getAll()
+    of_session = {key: value for key, value in pairs if S3_PREFIX in key}
 
     def lookup(key: str) -> str | None:
         prefixed = f"spark.hadoop.{key}"
