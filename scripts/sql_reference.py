@@ -15,7 +15,7 @@ from typing import Any
 
 import tusk
 from tusk._client import client_modules
-from tusk._tables import settings
+from tusk._tables import settings, unsupported_settings
 
 SUBJECTS = {  # The modules of python/tusk/_tables/functions under each heading.
     "Aggregates": "aggregates percentiles",
@@ -41,13 +41,15 @@ COMPUTED = {
     "spark.sql.files.ignoreMissingFiles": "`false`",
     "spark.sql.files.minPartitionNum": "the default parallelism",
     "spark.sql.legacy.timeParserPolicy": "`CORRECTED`",
-    "spark.sql.parquet.datetimeRebaseModeInRead": "`CORRECTED`",
-    "spark.sql.parquet.int96RebaseModeInRead": "`CORRECTED`",
-    "spark.sql.session.timeZone": "the machine's",
+    "spark.sql.legacy.csv.enableDateTimeParsingFallback": "none",
+    "spark.sql.legacy.json.enableDateTimeParsingFallback": "none",
+    "spark.sql.redaction.options.regex": "none",
+    "spark.sql.redaction.string.regex": "none",
+    "spark.sql.session.timeZone": "that of `-Duser.timezone`, else the machine's",
     "spark.sql.sources.binaryFile.maxLength": "2 GiB",
 }
 ONLY_REPORTED = ["spark.sql.adaptive.enabled"]
-READ_TO_REFUSE = {"parquet.writeLegacyFormat": "false", "legacy.parquet.nanosAsLong": "false"}
+READ_TO_REFUSE = ["defaultCatalog", "extensions", "parquet.int96TimestampConversion"]
 
 PAGE = """\
 # SQL functions and keys
@@ -72,14 +74,19 @@ varying length.
 
 Other keys below `spark.sql.execution` and `spark.sql.legacy.execution` are passed on to Sail and PySpark's client.
 
-These keys below `spark.sql` have no effect, and cause a warning if their value would change Spark's results: {without_effect}.
-Nor have `parquet.fieldId.write.enabled`, `legacy.createHiveTableByDefault`, `legacy.allowCreatingManagedTableUsingNonemptyLocation`,
-`execution.pandas.respectSessionTimeZone`, the others that only tune Spark's optimizer, and `spark.tusk.sql.iteratorBuffer`.
+The keys that only tune Spark, or that only decide whether something is an error there, have no effect.
 
 ## Refused settings
-Only the default of these keys is accepted, and only `false` for the remaining keys below `spark.sql.legacy`.
+With another value, these keys fail the uses that they would change, and nothing else. Hadoop's and Hive's keys count in `spark.conf`, as
+`spark.hadoop.KEY`, in `hadoopConfiguration()`, in site files, and as options.
 
-{fixed}"""
+{refused_keys}
+
+- A `RebaseModeInRead` or `RebaseModeInWrite` of Parquet or Avro other than `CORRECTED` fails dates before 1582 and timestamps before 1900.
+- `spark.sql.parquet.int96TimestampConversion` fails Impala's timestamps, and `parquet.fieldId.read.enabled` ids inside a column.
+- [Another catalog](../tables.md#other-catalogs) fails stored tables.
+- Every query fails for an unknown key below `spark.sql.legacy` that is not `false`, and for a class in `spark.sql.extensions` that does more
+  than add formats, functions or speed."""
 
 
 def parameter_text(parameter: Any) -> str:
@@ -143,6 +150,8 @@ def effective_keys() -> dict[str, str]:
     defaults.update(settings.DEFAULTS)
     for key in [*ONLY_REPORTED, *(f"spark.sql.{name}" for name in READ_TO_REFUSE)]:
         del defaults[key]
+    for key in unsupported_settings.RULES.keys() - settings.DEFAULTS.keys():
+        defaults.pop(key, None)
     unknown = [key for key, value in defaults.items() if value is None and key not in COMPUTED]
     assert not unknown, f"add the defaults of {unknown} to COMPUTED"
     texts = {key: f"`{str(value).lower() if isinstance(value, bool) else value}`" for key, value in defaults.items()}
@@ -153,15 +162,20 @@ def table(rows: Iterable[tuple[str, str]]) -> str:
     return "\n".join(["| key | default |", "|---|---|", *(f"| `{key}` | {value} |" for key, value in sorted(rows))])
 
 
+def refused_keys() -> str:
+    rules = [(key, rule.accepted, rule.uses) for key, rule in unsupported_settings.RULES.items()]
+    rules += [(key, rule.accepted, f"SQL with {rule.use}") for key, rule in unsupported_settings.TEXT_RULES.items()]
+    rows = (f"| `{key}` | {f'`{value}`' if value else 'none'} | {uses} |" for key, value, uses in sorted(rules))
+    return "\n".join(["| key | accepted value | refused uses |", "|---|---|---|", *rows])
+
+
 def page() -> str:
     client_modules.require()  # The functions cannot be imported before it.
-    fixed = {**settings.FIXED, **READ_TO_REFUSE}
     return PAGE.format(
         functions="\n".join(function_sections()),
         refused=refused_functions(),
-        without_effect=", ".join(f"`{name}`" for name in sorted(settings.WITHOUT_EFFECT)),
         keys=table(effective_keys().items()),
-        fixed=table((f"spark.sql.{name}", f"`{value}`") for name, value in fixed.items()),
+        refused_keys=refused_keys(),
     )
 
 

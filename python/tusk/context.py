@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Any, ClassVar, NoReturn
 
 from tusk._driver import default_file_system, masters, protections, settings
-from tusk._driver.hadoop_configuration import HadoopConfiguration
+from tusk._driver.hadoop_configuration import HadoopConfiguration, restrict_local_files
 from tusk._driver.java_idioms import LOG_LEVELS, JavaContext, JavaName
 from tusk._driver.jobs import DESCRIPTION, GROUP, TAGS, Jobs
 from tusk._driver.lineage import Node, call_site, checked_partitions
@@ -103,7 +103,7 @@ class SparkContext(Sources):
         self._broadcasts: set[int] = set()
         self._checkpoint_folder: str | None = None
         self._to_checkpoint: weakref.WeakSet[Core] = weakref.WeakSet()
-        self._at_stop: list[Callable[[], None]] = []  # They are called in reverse order.
+        self._at_stop: list[Callable[[], object]] = []  # They are called in reverse order.
         self._log_levels: dict[str, str] = {}  # By the name of a logger of log4j.
         with self._lock:
             self._replace_that_of_shell()
@@ -112,6 +112,7 @@ class SparkContext(Sources):
                     f"Cannot run multiple SparkContexts at once; existing SparkContext(app={other.appName}, "
                     f"master={other.master}) created by {other._site}"
                 )
+            self._at_stop.append(restrict_local_files(conf))
             self._driver = DriverProcess(conf)
             SparkContext._active_spark_context = self
             try:

@@ -107,6 +107,23 @@ class Submit(WithFolder):
     def test_cluster_deploy_mode(self):
         self.test_options_and_shim("--deploy-mode", "cluster", "--driver-memory", "256m")
 
+    def test_a_protection_that_the_program_would_lack_stops_its_start(self):
+        program = "import pyspark\nprint(pyspark.SparkContext().range(3).sum())"
+        for key in "spark.io.encryption.enabled", "spark.ssl.enabled":
+            self.expect(self.submit(program, "--conf", f"{key}=true"), 1, complaint=f"{key}=true ")
+        of_network = self.submit(program, "--conf", "spark.network.crypto.enabled=true")
+        if ON_CLUSTER:
+            self.expect(of_network, 1, complaint="needs an encrypted cluster")
+        else:
+            self.expect(of_network, 0, "3\n")
+
+    @unittest.skipIf(ON_CLUSTER, "it concerns local files")
+    def test_hadoops_umask_restricts_local_files(self):
+        output = f"{self.folder}/private"
+        program = f"import pyspark\npyspark.SparkContext().range(3).saveAsTextFile('file://{output}')"
+        self.expect(self.submit(program, "--conf", "spark.hadoop.fs.permissions.umask-mode=u=rwx,g=,o="), 0)
+        self.assertEqual([os.stat(path).st_mode & 0o777 for path in (output, f"{output}/part-00000")], [0o700, 0o600])
+
     def test_first_cells_and_sources_of_settings(self):
         self.write("cloudpickle.py", "raise ImportError('not the one of Tusk')")
         self.write("spark-defaults.conf", "# all\nspark.file: a \\\n  b\nspark.variable file\nspark.option=file\n")

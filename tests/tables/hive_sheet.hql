@@ -305,8 +305,36 @@ ALTER TABLE flags UNSET TBLPROPERTIES ('hive.lazysimple.extended_boolean_literal
 --> NULL
 ALTER TABLE flags SET SERDEPROPERTIES ('hive.lazysimple.extended_boolean_literal'='TRUE'); SELECT b FROM flags;
 --> false
-ALTER TABLE flags SET TBLPROPERTIES ('textinputformat.record.delimiter'='|', 'hive.serialization.other'='true');
---> warning: the property textinputformat.record.delimiter has no effect on the table flags
+ALTER TABLE flags SET TBLPROPERTIES ('hive.serialization.other'='true');
 --> warning: the property hive.serialization.other has no effect on the table flags
+
+-- Keys that change values or protect data
+CREATE TABLE notes (line string);
+INSERT INTO notes VALUES ('a#b#');
+dfs -mkdir spark-warehouse/lab.db/notes/older;
+dfs -cp spark-warehouse/lab.db/notes/000000_0 spark-warehouse/lab.db/notes/older;
+SET mapred.input.dir.recursive=true; SET hive.mapred.supports.subdirectories=true; SELECT count(*) FROM notes;
+--> 2
+SET textinputformat.record.delimiter=#; SELECT count(*) FROM notes WHERE line = 'b';
+--> 2
+RESET; SELECT * FROM notes;
+--> a#b#
+ALTER TABLE notes SET TBLPROPERTIES ('textinputformat.record.delimiter'='#'); SELECT max(line) FROM notes;
+--> b
+SET hive.local.time.zone=Asia/Tokyo; SELECT from_unixtime(0);
+--> 1970-01-01 09:00:00
+SET hive.metastore.uris=thrift://metastore.invalid:9083; CREATE TABLE elsewhere (a int);
+--> FAILED: ...hive.metastore.uris names a Hive metastore...
+RESET; CREATE TABLE people (id int NOT NULL, name string) STORED AS ORC TBLPROPERTIES ('transactional'='true');
+INSERT INTO people VALUES (1, NULL);
+INSERT INTO people SELECT NULL, name FROM people WHERE id > 1;
+INSERT INTO people VALUES (2, 'a'), ('x', 'b');
+--> FAILED: ...`id` of `people` is NOT NULL...
+UPDATE people SET id = NULL;
+--> FAILED: ...`id` of `people` is NOT NULL...
+SELECT * FROM people;
+--> 1|NULL
+CREATE TABLE renamed (a int NOT NULL); ALTER TABLE renamed CHANGE a b int; INSERT INTO renamed VALUES (NULL);
+--> FAILED: ...`b` of `renamed` is NOT NULL...
 quit;
 SELECT 'after the end';

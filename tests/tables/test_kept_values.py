@@ -69,15 +69,6 @@ def test_an_observation_says_when_it_covers_more_rows_than_the_action(spark, pri
         assert ("all 9 rows" in printed()) == is_cut
 
 
-def test_a_key_that_would_change_values_says_that_it_has_no_effect(spark, printed):
-    with pinned("spark.sql.readSideCharPadding", "TRUE"), pinned("spark.sql.parquet.outputTimestampType", "INT96"):
-        spark.range(1).collect()
-        assert printed() == ""
-    with pinned("spark.sql.charAsVarchar", "true"), pinned("spark.sql.parquet.outputTimestampType", "TIMESTAMP_MILLIS"):
-        spark.range(1).collect()
-        assert printed().count("has no effect") == 2
-
-
 def test_summer_time_after_2099_is_reported(spark, printed):
     with pinned("spark.sql.session.timeZone", "Europe/Paris"):
         spark.sql("SELECT TIMESTAMP '9999-12-31 23:00:00', TIMESTAMP '2099-07-01 00:00:00'").collect()

@@ -75,14 +75,6 @@ def test_a_path_that_is_also_an_option_is_read_once(spark):
     assert spark.read.option("path", "twice").json("twice").count() == 3
 
 
-def test_options_for_a_table_are_reported(spark, capsys):
-    spark.range(3).createTempView("history")
-    spark.read.option("versionAsOf", 1).table("history")
-    assert (
-        "warning: the table history is read with its own options, and not with versionAsOf" in capsys.readouterr().err
-    )
-
-
 def test_a_library_can_register_itself_with_the_absent_pandas_api():
     import pyspark.pandas as ps
     from pyspark.pandas.extensions import register_dataframe_accessor

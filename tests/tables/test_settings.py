@@ -181,3 +181,71 @@ def test_other_keys_of_files_are_obeyed(spark):
         rows.write.parquet("flat")
         with refused("writeLegacyFormat"):
             rows.select(F.array("a")).write.parquet("nested")
+
+
+@pytest.mark.parametrize(
+    "key, value",
+    {
+        "spark.hadoop.hive.metastore.uris": "thrift://metastore.invalid:9083",
+        "hive.metastore.uris": "thrift://metastore.invalid:9083",
+        "spark.sql.defaultCatalog": "lake",
+        "spark.sql.catalog.spark_catalog": "org.apache.iceberg.spark.SparkSessionCatalog",
+    }.items(),
+)
+def test_no_table_lands_in_our_warehouse_when_another_catalog_is_named(spark, key, value):
+    with pinned(key, value):
+        spark.range(2).createOrReplaceTempView("temporary")
+        spark.table("temporary").write.mode("overwrite").parquet("by-path")
+        assert one(spark, "SELECT count(*) FROM parquet.`by-path`") == 2
+        with refused(key.removeprefix("spark.hadoop.")):
+            spark.range(1).write.saveAsTable("elsewhere")
+    assert not spark.catalog.tableExists("elsewhere")
+
+
+def test_our_catalog_can_be_named_beside_another(spark):
+    with pinned("spark.sql.catalog.lake", "com.example.Lake"), pinned("spark.sql.defaultCatalog", "lake"):
+        spark.range(2).write.saveAsTable("spark_catalog.default.ours")
+        assert spark.table("spark_catalog.default.ours").count() == 2
+    with pinned("spark.sql.catalog.lake", "com.example.Lake"), refused("catalog.lake"):
+        spark.sql("CREATE DATABASE lake")
+
+
+def test_hive_site_names_the_warehouse_and_the_metastore(spark, tmp_path, monkeypatch):
+    keys = {"hive.metastore.uris": "thrift://metastore.invalid:9083", "hive.metastore.warehouse.dir": f"file:{tmp_path}/w"}
+    entries = "".join(f"<property><name>{key}</name><value>{value}</value></property>" for key, value in keys.items())
+    (tmp_path / "hive-site.xml").write_text(f"<configuration>{entries}</configuration>")
+    monkeypatch.setenv("SPARK_CONF_DIR", str(tmp_path))
+    other = spark.newSession()
+    other.conf.unset("spark.sql.warehouse.dir")
+    with refused("hive.metastore.uris"):
+        other.sql("CREATE TABLE sited (a int)")
+    other.conf.set("spark.sql.catalogImplementation", "in-memory")
+    other.sql("CREATE TABLE sited (a int)")
+    assert list((tmp_path / "w").glob("*/sited"))
+
+
+def test_options_of_read_table_add_to_the_tables(spark):
+    spark.sql("CREATE TABLE marks (a string) USING csv OPTIONS (sep ';')")
+    spark.sql("INSERT INTO marks VALUES ('-')")
+    assert spark.read.option("nullValue", "-").table("marks").collect() == [(None,)]
+    assert spark.table("marks").collect() == [("-",)]
+    for key, why in ("sep", "another value"), ("versionAsOf", "TIME_TRAVEL"):
+        with refused(why):
+            spark.read.option(key, "1").table("marks")
+
+
+def test_keys_of_tables_are_obeyed(spark):
+    with pinned("spark.sql.charAsVarchar", "true"), pinned("spark.sql.legacy.createHiveTableByDefault", "true"):
+        spark.sql("CREATE TABLE codes (code char(3), n tinyint)")
+    assert "TEXTFILE" in one(spark, "SHOW CREATE TABLE codes")
+    with pinned("spark.sql.storeAssignmentPolicy", "LEGACY"):
+        spark.sql("INSERT INTO codes SELECT 'a', 'x' UNION ALL SELECT 'a', '7'")
+        spark.sql("INSERT INTO codes VALUES ('b', 257)")
+    assert spark.table("codes").sort("code", "n").collect() == [("a", None), ("a", 7), ("b", 1)]
+    with pinned("spark.sql.storeAssignmentPolicy", "STRICT"), refused("CANNOT_SAFELY_CAST"):
+        spark.sql("INSERT INTO codes VALUES ('c', 1)")
+    spark.range(1).write.parquet("closed")
+    with pinned("spark.sql.runSQLOnFiles", "false"), refused("TABLE_OR_VIEW_NOT_FOUND"):
+        spark.sql("SELECT * FROM parquet.closed")
+    with refused("parquet.encryption.footer.key"):
+        spark.sql("CREATE TABLE sealed (a int) STORED AS PARQUET TBLPROPERTIES ('parquet.encryption.footer.key'='k')")

@@ -12,6 +12,7 @@ from tusk._commands.sql import read_script
 from tusk._driver.hadoop_files import FileSystem
 from tusk._fs.dfs_settings import SECURE_MODE_KEY
 from tusk._installation import home
+from tusk._java import system_properties
 from tusk._properties import is_true
 from tusk._submit_options import Parser
 from tusk.errors import SparkException
@@ -103,6 +104,7 @@ def _start_session(warehouse: str | None) -> Any:
     from tusk._tables.start import start
     from tusk.sql import SparkSession
 
+    system_properties.SET_BY_PROGRAM.update(system_properties.of_variables("HADOOP_OPTS", "HADOOP_CLIENT_OPTS"))
     spark = SparkSession.builder.getOrCreate()
     _check_paths_are_unambiguous(spark.sparkContext)
     key = "spark.sql.warehouse.dir"

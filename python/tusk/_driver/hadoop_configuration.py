@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import functools
 import os
+import re
 import sys
+from collections.abc import Callable
 from typing import Any
 
 from tusk._driver import protections
@@ -21,6 +24,7 @@ _RENAMED = {
     "dfs.umaskmode": _UMASK,
     "fs.default.name": DEFAULT_FILE_SYSTEM,
     "mapred.input.dir.recursive": "mapreduce.input.fileinputformat.input.dir.recursive",
+    "mapred.input.pathFilter.class": "mapreduce.input.pathFilter.class",
     "mapred.max.split.size": "mapreduce.input.fileinputformat.split.maxsize",
     "mapred.min.split.size": "mapreduce.input.fileinputformat.split.minsize",
     "mapred.output.compress": "mapreduce.output.fileoutputformat.compress",
@@ -28,6 +32,31 @@ _RENAMED = {
     "mapred.output.compression.type": "mapreduce.output.fileoutputformat.compress.type",
     "mapred.textoutputformat.separator": "mapreduce.output.textoutputformat.separator",
 }
+
+
+def _umask(text: str) -> int:
+    """Takes a form such as 027 or u=rwx,g=rx,o=. In the second, a class that is left out has no permission."""
+    if re.fullmatch("[0-7]{1,4}", text):
+        return int(text, 8) & 0o777
+    mask = 0o777
+    for clause in text.split(","):
+        if not (found := re.fullmatch("([ugoa]*)=([rwx]*)", clause.strip())):
+            raise ValueError(f"{_UMASK}={text} is no umask: write it like 027")
+        for shift, who in zip((6, 3, 0), "ugo"):
+            if who in found[1] or "a" in found[1] or not found[1]:
+                mask &= ~(sum(4 >> "rwx".index(letter) for letter in set(found[2])) << shift)
+    return mask
+
+
+def restrict_local_files(conf: SparkConf) -> Callable[[], object]:
+    """Adds the program's own Hadoop umask to that of the process. Returns the function that undoes this."""
+    text = conf.get(f"spark.hadoop.{_UMASK}", conf.get(_UMASK, "")).strip()
+    if not text or conf.get("spark.master") == "yarn":
+        return lambda: None
+    mask = _umask(text)
+    before = os.umask(mask | 0o077)
+    os.umask(mask | before)
+    return functools.partial(os.umask, before)
 
 
 def _too_late(name: str) -> str:
@@ -82,10 +111,15 @@ class HadoopConfiguration:
         key = _RENAMED.get(name, name)
         if protections.is_protection(key):
             protections.check(self._at_start, {key: value})
-        elif key == _UMASK and value.strip().lstrip("0") not in ("", self.get(key, "022").lstrip("0")):
+        elif self._is_safer(key, value.strip()):
             raise SparkException(_too_late(name))
-        elif key == "dfs.replication" and value.strip().isdigit() and int(value) > self.getInt(key, 3):
-            raise SparkException(_too_late(name))
+
+    def _is_safer(self, key: str, value: str) -> bool:
+        if key == _UMASK and value:
+            return bool(_umask(value) & ~_umask(self.get(key) or "022"))
+        if key == "fs.trash.interval" and value:
+            return float(value) > 0 and not float(self.get(key) or 0)
+        return key == "dfs.replication" and value.isdigit() and int(value) > self.getInt(key, 3)
 
     def unset(self, name: str) -> None:
         key = _RENAMED.get(name, name)

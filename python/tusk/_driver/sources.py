@@ -22,7 +22,7 @@ from tusk._installation import configuration_folder, home, reachable_cluster
 from tusk._pickling import dumps_for_tasks
 from tusk._rdd.output import hadoop_format
 from tusk._worker import formats
-from tusk.errors import SparkException
+from tusk.errors import SparkException, needs_spark
 from tusk.rdd import RDD
 
 if TYPE_CHECKING:
@@ -38,6 +38,7 @@ MAX_GROUP_BYTES = 128 << 20
 OPEN_COST_BYTES = 4 << 20  # Spark counts so much more for each binary file.
 DFS_ANSWERS_SECONDS = 5
 INPUT_FOLDER = "mapreduce.input.fileinputformat.inputdir"
+_PATH_FILTER = "mapreduce.input.pathFilter.class"
 
 
 class Sources:
@@ -231,6 +232,8 @@ class Sources:
     ) -> RDD:
         paths, count = self._paths(name), checked_partitions(at_least or self.defaultMinPartitions)
         options = self._hadoop.options(conf)
+        if path_filter := options.get(_PATH_FILTER, self._hadoop.get(_PATH_FILTER)):
+            raise needs_spark(f"The Java class {path_filter} in {_PATH_FILTER}")
         s3.take_keys(paths, conf)
         files = self._source(
             "HadoopRDD",

@@ -25,10 +25,14 @@ def of_options(keys: Mapping[str, str], role: str = "driver") -> dict[str, str]:
     return _parsed(" ".join(keys.get(f"spark.{role}.{kind}JavaOptions", "") for kind in ("default", "extra")))
 
 
+def of_variables(*names: str) -> dict[str, str]:
+    return _parsed(" ".join(os.environ.get(name, "") for name in names))
+
+
 def of_driver(keys: Mapping[str, str]) -> dict[str, str]:
     """Also takes those in the variables of Java and Spark. As there, the last word on a property counts."""
-    before = " ".join(os.environ.get(name, "") for name in ("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "SPARK_SUBMIT_OPTS"))
-    return {**_parsed(before), **of_options(keys), **_parsed(os.environ.get("_JAVA_OPTIONS", "")), **SET_BY_PROGRAM}
+    before = of_variables("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "SPARK_SUBMIT_OPTS")
+    return {**before, **of_options(keys), **of_variables("_JAVA_OPTIONS"), **SET_BY_PROGRAM}
 
 
 def zone_of_driver(keys: Mapping[str, str]) -> str:

@@ -82,6 +82,7 @@ class DataStreamReader(client.DataStreamReader):
         format = _format_name(self._format or session.settings["spark.sql.sources.default"])
         options = _options(self._options, plan._paths[0] if plan._paths else "")
         schema = D.in_session(parse_schema(self._schema), session.settings) if self._schema else None
+        session.settings.require(format)
         if format in _SOURCES:
             stream = pkgutil.resolve_name(_SOURCES[format])(session, options, schema)
         else:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import fnmatch
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from pyspark.errors import AnalysisException
 from pyspark.sql import types as T
@@ -205,10 +205,29 @@ def _formula(use: Call, given: int, found: Expr) -> str:
     return formulas.of_call(use.name, operands)
 
 
+def _uses(use: Call, found: Expr) -> Iterator[str]:
+    """Describes a call in the words of unsupported_settings.py."""
+    kinds = use.types
+    yield f"{use.name}()"
+    yield f"{use.name}() of {kinds[0].typeName() if kinds else 'nothing'}"
+    if decimals := [kind for kind in (*kinds, found.type) if isinstance(kind, T.DecimalType)]:
+        if len(set(decimals)) > 1:
+            yield "decimals of different types"
+        if use.name in ("+", "-", "*", "/", "%"):
+            yield "decimal arithmetic"
+    if isinstance(found.type, T.MapType) and isinstance(found.type.keyType, D.FLOATING):
+        yield "maps with floating-point keys"
+    if use.name == "-" and isinstance(kinds[0], D.DATETIMES) and isinstance(found.type, D.INTERVALS):
+        yield "differences of times"
+    if use.name == "in" and len(kinds) == 1:
+        yield "IN with an empty list"
+
+
 def build_labelled(use: Call) -> Expr:
     """Also gives it the label and the nullability that Spark shows. Calls in templates need neither."""
     given = len(use.args)
     found = use.in_this_mode(build(use))
+    use.settings.require(*_uses(use, found))
     definition = FUNCTIONS[use.name]
     if _depends_on_zone(use, definition, found):
         found = use.in_this_zone(found)

@@ -83,7 +83,7 @@ _OPTIONS = {  # The prefixes of the properties that each format reads, or refuse
 _OPTIONS["hive-sequence"] = _OPTIONS["hive-text"]
 _CODECS = {"orc.compress": "orc", "parquet.compression": "parquet", "avro.output.codec": "avro"}
 _REFUSED = ("dots.in.keys", "case.insensitive", "immutable")
-_WITHOUT_EFFECT = ("orc.", "parquet.", "avro.", "external.table.purge", "bucketing_version", "hive.", "textinputformat.")
+_WITHOUT_EFFECT = ("orc.", "parquet.", "avro.", "external.table.purge", "bucketing_version", "hive.")
 
 
 def serde_of(table: Table) -> str:
