@@ -33,6 +33,7 @@ STEPS = {
     "grouping": lambda rows: rows.groupBy("shop", F.col("customer").alias("customer")).count(),
     "duplicates": lambda rows: rows.dropDuplicates(["shop", "customer"]),
     "union": lambda rows: rows.union(rows).union(rows),
+    "checkpoint": lambda rows: rows.localCheckpoint().groupBy("shop", "customer").count(),
     "function": lambda rows: rows.mapInArrow(unchanged, rows.schema),
     "function of groups": lambda rows: rows.groupBy("shop", "customer").applyInArrow(lambda group: group, rows.schema),
 }
@@ -60,6 +61,13 @@ def test_rows_keep_the_numbers_of_their_partitions(spark):
 
     expected = places(rows)
     assert {name: places(step(rows)) for name, step in STEPS.items()} == dict.fromkeys(STEPS, expected)
+
+
+def test_sorted_partitions_and_those_of_an_rdd_last_through_a_broadcast_join(spark):
+    of_rdd = spark.sparkContext.parallelize([(n,) for n in range(6)], 3).toDF("shop int")
+    for rows in (of_rdd, spark.range(0, 6, 1, 3).toDF("shop").sortWithinPartitions(F.desc("shop"))):
+        places = STEPS["broadcast join"](rows).select("shop", F.spark_partition_id())
+        assert sorted(places.collect()) == [(n, n // 2) for n in range(6)]
 
 
 def test_an_rdd_has_the_partitions(orders):

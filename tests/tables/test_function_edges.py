@@ -45,8 +45,6 @@ KNOWN |= {
         "sum($day)": "answered",
         "$day - $one2": "answered",
         "$ts - $one2": "answered",
-        "variant_get(try_parse_json($js), '$.a', 'double')": "answered",
-        "variant_get(try_parse_json($js), '$.a', 'int')": "answered",
     }.items()
 }
 KNOWN |= {call.key: "answered" for call in calls_in("function_edges_answered.txt")}

@@ -103,7 +103,8 @@ def test_each_line_is_a_label_of_its_own(log):
 def test_any_bytes_survive_files_and_casts(spark, scratch):
     """That includes the code points which stand for invalid bytes."""
     draw = random.Random(1)
-    parts = [*(bytes([byte]) for byte in range(32, 256)), *[ESCAPE, ESCAPE[:3], "ä€😀".encode(), b"\xed\xb2\x80"] * 20]
+    parts = [bytes([byte]) for byte in range(32, 256)]
+    parts += [ESCAPE, ESCAPE[:3], "ä€😀".encode(), b"\xed\xb2\x80"] * 20
     values = [b"".join(draw.choices(parts, k=draw.randrange(6))) for _ in range(3000)]
     (scratch / "random").write_bytes(text := b"".join(value + b"\n" for value in values))
     lines = spark.read.text(f"file:{scratch}/random")

@@ -61,12 +61,33 @@ def test_a_far_timestamp_becomes_a_string(spark):
     assert sorted(map(tuple, found)) == sorted(zip(texts, texts))
 
 
-def test_an_observation_says_when_it_covers_more_rows_than_the_action(spark, printed):
-    for action, is_cut in (lambda rows: rows.take(9), False), (lambda rows: rows.where("id >= 0").take(3), True):
+def test_an_observation_covers_the_rows_that_the_action_reads(spark):
+    actions = [
+        (5, lambda rows: rows.limit(5).collect()),
+        (4, lambda rows: rows.show(3)),
+        (5, lambda rows: rows.offset(3).take(2)),
+        (14, lambda rows: rows.where("id % 10 = 3").take(2)),
+        (3, lambda rows: rows.select(F.explode(F.array("id", "id"))).take(5)),
+        (100, lambda rows: rows.where("id = 3").take(2)),
+        (100, lambda rows: rows.orderBy(F.desc("id")).take(2)),
+        (100, lambda rows: rows.repartition(2).take(2)),
+    ]
+    for count, action in actions:
         observation = Observation()
-        action(spark.range(9).observe(observation, F.max("id").alias("last")))
-        assert observation.get == {"last": 8}
-        assert ("all 9 rows" in printed()) == is_cut
+        action(spark.range(100).observe(observation, F.count("*").alias("rows"), F.max("id").alias("last")))
+        assert observation.get == {"rows": count, "last": count - 1}
+
+
+@pytest.mark.parametrize("is_ansi", ["true", "false"])
+def test_an_impossible_cast_of_a_variant_fails(spark, is_ansi):
+    casts = {'"x"': "int", "300": "tinyint", "{}": "date", "[1]": "double"}
+    with pinned("spark.sql.ansi.enabled", is_ansi):
+        for text, kind in casts.items():
+            values = spark.createDataFrame([(text,), ("null",)], "text string").selectExpr("parse_json(text) AS v")
+            with pytest.raises(Exception, match="INVALID_VARIANT_CAST"):
+                values.selectExpr(f"v::{kind}").collect()
+        possible = values.selectExpr("try_cast(v AS int)", "variant_get(v, '$[0]', 'int')")
+        assert possible.collect() == [(None, 1), (None, None)]
 
 
 def test_summer_time_after_2099_is_reported(spark, printed):

@@ -1,7 +1,7 @@
 """Which records are malformed depends on the parsed columns. All reads of one input in a query must agree on them."""
 
 import pytest
-from pyspark.sql import Window
+from pyspark.sql import Observation, Window
 from pyspark.sql import functions as F
 
 SPARK_CONF = {"spark.tusk.sql.testPath": "stages"}
@@ -48,3 +48,9 @@ def test_the_functions_of_a_subquery_have_the_same_rows(spark, sales):
 def test_tail_and_frequent_items_count_only_the_rows_that_stay(sales):
     assert [row.id for row in sales.tail(2)] == [8, 9]
     assert sales.freqItems(["pieces", "amount"], 0.01).first() == ([2], [1])
+
+
+def test_an_observation_counts_only_the_rows_that_stay(sales):
+    observation = Observation()
+    assert len(sales.observe(observation, F.sum("amount").alias("total")).collect()) == 9
+    assert observation.get == {"total": 9}

@@ -84,15 +84,6 @@ class Session(Protocol):
     def checkpoint(self, frame: Frame) -> Frame: ...
 
 
-def _rows_taken_of(wanted: Node, root: Node) -> int | None:
-    """Returns the size of a limit that would stop Spark from reading all of the node's rows."""
-    for limit in nodes.all_nodes(root):
-        if isinstance(limit, nodes.Limit) and limit.count is not None and limit.child.layout.natural:
-            if wanted in nodes.all_nodes(limit.child, lambda each: isinstance(each, nodes.ROW_BY_ROW)):
-                return limit.count + limit.skip
-    return None
-
-
 def _scans_to_read(root: Node) -> Iterator[nodes.Scan]:
     for node in to_compute(root):
         if isinstance(node, nodes.Scan) and not any(cache.stored for cache in node.caches):
@@ -164,9 +155,6 @@ class Executor:
                 cache.fill()
         for scan in _scans_to_read(node):
             scan.source.prepare(self._session)
-        for each in nodes.all_nodes(node):
-            if isinstance(each, nodes.Observe):
-                each.measure(_rows_taken_of(each, node))
 
     def _needs_one_thread(self, node: Node) -> bool:
         """Whether the query reads so little that more threads do not pay."""
@@ -258,6 +246,9 @@ class Executor:
         target: Target | None = None,
     ) -> Generator[Item, None, None]:
         self.prepare(node)
+        for each in reversed([*nodes.all_nodes(node)]):  # The query of an observation includes those below it.
+            if isinstance(each, nodes.Observe):
+                each.measure(node, columns)
         plan = _Plan(*with_own_settings(self._session.settings, node, columns, self._session.checkpoint))
         node = plan.root
         context = self._session.context

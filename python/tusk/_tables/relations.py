@@ -444,13 +444,15 @@ class RelationPlanner:
         message = udt_functions.converting(message, [frame.schema], schema)
         outputs = [new_column(field.dataType, True, field.name) for field in schema]
         layout = frame.node.layout
+        has_large_input = not self._session.is_small(frame.node)
         if over == "partitions":
-            stays = layout.chosen and not frame.node.is_streaming
+            stays = chosen_partitions.are_fixed(frame.node) and (layout.chosen or has_large_input)
+            stays &= not frame.node.is_streaming
         else:
             stays = chosen_partitions.hold_whole_groups(frame.node, exprs)
         partition = new_column(D.INT, False) if stays else None
         node = nodes.Python(over, PythonFunction(message.SerializeToString()), sides, outputs, partition)
-        node.has_large_input = not self._session.is_small(frame.node) or stays and layout.partitions > 1
+        node.has_large_input = has_large_input or stays and layout.partitions > 1
         return Frame(with_total_order(node), map(Field, schema.names, outputs))
 
     def _map_partitions(self, message: Any, frame: Frame, resolver: Resolver) -> Frame:

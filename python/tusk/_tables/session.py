@@ -20,6 +20,7 @@ from tusk._fs.commits import Change
 from tusk._properties import is_true
 from tusk._redaction import redacted_text
 from tusk._tables import explain, first_rows
+from tusk._tables.analysis import chosen_partitions
 from tusk._tables.analysis import projections as P
 from tusk._tables.analysis.frames import Frame
 from tusk._tables.analysis.queries import QueryPlanner, limited
@@ -218,7 +219,8 @@ class Session:
 
     def checkpoint(self, frame: Frame) -> Frame:
         (cache := Cache(self, frame, LEVELS["MEMORY_AND_DISK"], is_checkpoint=True)).fill()
-        return Frame(cache.stored, frame.fields, [frame])  # type: ignore[arg-type]
+        assert cache.stored
+        return Frame(chosen_partitions.redefined(cache.stored, frame.node, frame.columns), frame.fields, [frame])
 
     def rows(self, frame: Frame, most: int | None = None) -> list[tuple]:
         return list(self._rows(frame if most is None else limited(frame, most), frame.text))

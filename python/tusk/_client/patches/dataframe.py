@@ -32,7 +32,7 @@ from pyspark.sql.connect.expressions import (
 from pyspark.sql.connect.observation import Observation
 
 import tusk.sql
-from tusk._client.errors import analysis_error, error, refusal, unexpected_type, warn_once
+from tusk._client.errors import analysis_error, error, refusal, unexpected_type
 from tusk._client.patches import java_frames
 from tusk._client.patching import adds, replace, replaces
 from tusk._tables.python_rows import RowsConversion
@@ -212,11 +212,13 @@ def randomSplit(self: Any, weights: list[float], seed: int | None = None) -> lis
 @replaces(DataFrame)
 def observe(self: Any, observation: Any, *exprs: Column) -> DataFrame:
     """Sail has no metrics, so the first action runs one more query for them."""
+    from tusk._tables.observations import rows_read
     from tusk._tables.plan.nodes import Observe
+    from tusk._tables.plan.parsed_columns import always_parsing, used_columns
 
     if not exprs:
         raise PySparkValueError(errorClass="CANNOT_BE_EMPTY", messageParameters={"item": "exprs"})
-    metrics = self.agg(*exprs)
+    metrics = _frame(self.agg(*exprs))
     if isinstance(observation, str):  # Only the listeners of a stream can read these.
         return observe.original(self, observation, *exprs) if self.isStreaming else self
     if not isinstance(observation, Observation):
@@ -228,19 +230,16 @@ def observe(self: Any, observation: Any, *exprs: Column) -> DataFrame:
     observation._result = {}
     observation._set_error(PySparkValueError("The Observation has no metrics yet: run an action of its DataFrame."))
 
-    def measure(limit: int | None) -> None:
+    def measure(root: Any, columns: Any) -> None:
         if observation._result:
             return
-        observation._result = metrics.first().asDict()
+        rows = frame.over(rows_read(self._session.tables, observed, root, columns))
+        observation._result = self._session.data_frame(rows).agg(*exprs).first().asDict()
         observation._set_error(None)
-        if limit is not None and (count := self.count()) > limit:
-            warn_once(
-                f"an Observation covers all {count} rows, although the action takes only {limit}. Spark's covers "
-                "the rows that it has read: call limit() before observe() to get those"
-            )
 
     frame = _frame(self)
-    return self._session.data_frame(frame.over(Observe(frame.node, measure)))
+    observed = Observe(always_parsing(frame.node, used_columns(metrics.node, metrics.columns)), measure)
+    return self._session.data_frame(frame.over(observed))
 
 
 @replaces(Observation, property)

@@ -19,7 +19,7 @@ def within(layout: Layout, keys: Sequence[SortKey]) -> Layout:
     """Has the same partitions, and in each the order of the keys."""
     assert layout.partition is not None
     order = tuple(dict.fromkeys([SortKey(layout.partition), *keys]))
-    return layout._replace(order=order, sorted_by=0, of_input=False, natural=False)
+    return layout._replace(order=order, sorted_by=0, of_input=False, natural=False, chosen=True)
 
 
 def _definitions(node: Node) -> Iterator[tuple[Column, Expr]]:
@@ -52,6 +52,15 @@ def _partition_by(node: Node, keys: Sequence[Expr], names: Sequence[Column]) -> 
     if found.has(E.VolatileCall) or _numbers_rows(found) or not found.columns <= E.numbers(names):
         return None
     return found
+
+
+def redefined(stored: Node, node: Node, columns: Sequence[Column]) -> Node:
+    """Takes a checkpoint of the node's columns, and lets later operators see which keys its partitions follow."""
+    found = _partition_by(node, columns, columns) if node.layout.chosen else None
+    if found is None or found.has(E.Over) or not found.columns:
+        return stored
+    column = E.column_for(found)
+    return nodes.Compute(stored, [(column, found)], stored.layout._replace(partition=column))
 
 
 def _numbers_rows(expr: Expr) -> bool:
@@ -101,6 +110,14 @@ def may_be_large(node: Node) -> bool:
     return any(not (scan.source.has_size or scan.planned_size) for scan in _scans(node))
 
 
+def are_fixed(node: Node) -> bool:
+    """Whether the program has chosen them, has sorted within them, or has made them as those of an RDD."""
+    layout = node.layout
+    if layout.chosen or layout.partitions == 1 or node.is_streaming:
+        return layout.chosen
+    return may_be_large(node) if layout.of_input else bool(layout.sorted_by) and not nodes.contains(node, nodes.Union)
+
+
 def _is_hinted(node: Node) -> bool:
     while isinstance(node, nodes.ROW_BY_ROW) and not isinstance(node, nodes.BroadcastHint):
         node = node.child
@@ -128,7 +145,7 @@ def side_that_stays(left: Node, right: Node, how: str, most_broadcast: int, is_s
     """
     sides = {"inner": [(left, right), (right, left)], "right": [(right, left)], "full": []}.get(how, [(left, right)])
     may_swap = how == "inner"
-    chosen = [(side, other) for side, other in sides if side.layout.chosen and not other.is_streaming]
+    chosen = [(side, other) for side, other in sides if are_fixed(side) and not other.is_streaming]
     for side, other in chosen:
         if _is_broadcast(other, side, may_swap, most_broadcast):
             return side

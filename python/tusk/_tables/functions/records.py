@@ -18,7 +18,16 @@ from tusk._tables.functions import json_paths, labels, variant_values
 from tusk._tables.functions.lambdas import over_elements
 from tusk._tables.functions.registry import Call, Nullable, define, known_value, passed_on
 from tusk._tables.plan import data_types as D
-from tusk._tables.plan.expressions import Expr, PythonCall, field_of, literal, sail_cast, struct_of, unless_null
+from tusk._tables.plan.expressions import (
+    Expr,
+    PythonCall,
+    failing,
+    field_of,
+    literal,
+    sail_cast,
+    struct_of,
+    unless_null,
+)
 from tusk._tables.python_functions import arrow_function
 from tusk._tables.syntax.type_names import parse_schema, parse_type
 
@@ -93,10 +102,14 @@ def _part_of_variant(c: Call) -> Expr:
     if isinstance(kind, D.NESTED):
         return c.sail(c.name, *c.args)
     text = _text_in_variant(c, c.args[0], c.args[1], kind)
-    found = c.cast(text, kind, c.or_null)
+    found = c.cast(text, kind, or_null=True)
     if isinstance(kind, T.BinaryType):  # Sail finds bytes, but does not take a string for them.
         return c.sql("coalesce($0, $1)", found, c.sail(c.name, *c.args))
-    return found
+    if c.is_tried or found is text:
+        return found
+    is_impossible = c.sql("$0 IS NOT NULL AND $1 IS NULL", text, found)  # ANSI mode has no say in this.
+    message = f"A variant's value cannot be cast into {D.sql_name(kind)}. Use try_variant_get or try_cast."
+    return failing(is_impossible, "INVALID_VARIANT_CAST", message, found)
 
 
 def _last_field(c: Call) -> str:

@@ -190,9 +190,9 @@ class Barrier(Compute):
 
 
 class Observe(Compute):
-    """Passes its rows on. `measure` is called before each query that reads them, with the query's limit."""
+    """Passes its rows on. `measure` is called before each query that reads them, with its plan and columns."""
 
-    def __init__(self, child: Node, measure: Callable[[int | None], None]) -> None:
+    def __init__(self, child: Node, measure: Callable[[Node, Sequence[Expr]], None]) -> None:
         self.measure = measure
         super().__init__(child, [])
 
