@@ -144,7 +144,7 @@
   <property>
     <name>tusk.http.allowed-hosts</name>
     <value></value>
-    <description>Further host names by which browsers may ask a NameNode or DataNode for files; * stands for any characters. IP addresses, localhost and the daemon's own names are always allowed.</description>
+    <description>Further host names by which browsers may call the HTTP ports of daemons and jobs; * stands for any characters. IP addresses, localhost, the machine's name and the hosts that the site files name are always allowed.</description>
   </property>
   <property>
     <name>hadoop.http.cross-origin.enabled</name>
@@ -265,5 +265,10 @@
     <name>tusk.tls.authority</name>
     <value></value>
     <description>The text of that file, which takes its place. Jobs get it in their configuration.</description>
+  </property>
+  <property>
+    <name>tusk.cluster.shared</name>
+    <value>false</value>
+    <description>Whether the machine's other accounts may use an unsecured cluster, under any name, and so run commands as its owner. Unset, it is true if fs.defaultFS is not on loopback, or if the site files are those in /etc/tusk.</description>
   </property>
 </configuration>

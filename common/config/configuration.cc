@@ -97,6 +97,12 @@ StatusOr<Configuration> Configuration::Load(const std::string& dir) {
   if (!S_ISDIR(info.st_mode)) {
     return InvalidArgumentError("configuration folder " + dir + " is not a folder");
   }
+  // Its files would seem to be missing, and commands would act on the local file system.
+  if (::access(dir.c_str(), X_OK) != 0) {
+    return PermissionDeniedError("configuration folder " + dir +
+                                 " is closed to this account: if it is a cluster's, its owner can "
+                                 "share it with `tusk cluster start --share`");
+  }
   Configuration conf;
   for (const char* file : {"core-site.xml", "hdfs-site.xml", "yarn-site.xml", "mapred-site.xml"}) {
     const std::string path = dir + "/" + file;

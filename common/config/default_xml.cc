@@ -9,13 +9,15 @@
 #include "common/config/http_keys.h"
 #include "common/config/mapred_keys.h"
 #include "common/config/security_keys.h"
+#include "common/config/sharing_keys.h"
 #include "common/config/yarn_keys.h"
 
 namespace tusk {
 
 std::span<const KeyTable> AllKeyTables() {
-  static constexpr auto kCore = keys::JoinKeys(keys::kCoreKeys, keys::kDiskKeys, keys::kHttpKeys,
-                                               keys::kCoreAdminKeys, keys::kSecurityKeys);
+  static constexpr auto kCore =
+      keys::JoinKeys(keys::kCoreKeys, keys::kDiskKeys, keys::kHttpKeys, keys::kCoreAdminKeys,
+                     keys::kSecurityKeys, keys::kSharingKeys);
   static constexpr KeyTable kTables[] = {{"core-default.xml", kCore},
                                          {"hdfs-default.xml", keys::kHdfsKeys},
                                          {"yarn-default.xml", keys::kYarnKeys},

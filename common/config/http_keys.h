@@ -16,9 +16,9 @@ inline constexpr StringKey kHttpStaticUser{
 inline constexpr ListKey kHttpAllowedHosts{
     .name = "tusk.http.allowed-hosts",
     .doc =
-        "Further host names by which browsers may ask a NameNode or DataNode for files; * stands "
-        "for any characters. IP addresses, localhost and the daemon's own names are always "
-        "allowed."};
+        "Further host names by which browsers may call the HTTP ports of daemons and jobs; * "
+        "stands for any characters. IP addresses, localhost, the machine's name and the hosts "
+        "that the site files name are always allowed."};
 inline constexpr BoolKey kCorsEnabled{
     .name = "hadoop.http.cross-origin.enabled",
     .fallback = false,

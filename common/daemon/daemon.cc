@@ -18,8 +18,10 @@
 #include "common/config/core_keys.h"
 #include "common/config/security_keys.h"
 #include "common/config/site_warnings.h"
+#include "common/daemon/reach.h"
 #include "common/fault/fault_point.h"
 #include "common/fault/partition.h"
+#include "common/net/owner_only.h"
 
 namespace tusk {
 namespace {
@@ -62,17 +64,21 @@ void TellChildren(const std::string& config_dir) {
   ::unsetenv("TUSK_CONF_DIR");  // it would go before
 }
 
-// Logs name every user's files and jobs. Other accounts, and so jobs, can read neither them nor
-// any file that the daemon makes from now on.
-void CloseFilesToOthers(const std::string& log_file) {
-  const mode_t mask = ::umask(S_IRWXO);
-  ::umask(mask | S_IROTH);
+// Takes all rights but `kept` from the daemon's logs, which name every user's files and jobs.
+void CloseLogs(const std::string& log_file, mode_t kept) {
   for (const char* log : {log_file.c_str(), "/proc/self/fd/2"}) {
     struct stat info{};
     if (::stat(log, &info) != 0 || !S_ISREG(info.st_mode)) continue;
-    if (::chmod(log, info.st_mode & (S_IRWXU | S_IRWXG)) == 0) continue;
+    if (::chmod(log, info.st_mode & kept) == 0) continue;
     LOG_WARN("other accounts may be able to read this log error={}", ErrnoError(log, errno));
   }
+}
+
+// Other accounts, and so jobs, can read neither the logs nor any file that the daemon makes from now on.
+void CloseFilesToOthers(const std::string& log_file) {
+  const mode_t mask = ::umask(S_IRWXO);
+  ::umask(mask | S_IROTH);
+  CloseLogs(log_file, S_IRWXU | S_IRWXG);
 }
 
 // It is read before main, because a NameNode's other threads may change the environment.
@@ -192,6 +198,12 @@ Status BeginDaemon(const std::string& name, const Configuration& conf) {
   RETURN_IF_ERROR(InitLogging(options));
   ASSIGN_OR_RETURN(const bool secure, conf.Get(keys::kSecureMode));
   if (secure) CloseFilesToOthers(options.file);
+  ASSIGN_OR_RETURN(const bool owner_only, IsOwnerOnly(conf));
+  if (owner_only) {
+    AdmitOnlyOwner();
+    CloseLogs(options.file, S_IRWXU);
+  }
+  RETURN_IF_ERROR(AddConfiguredHosts(conf));
   RaiseDescriptorLimit();
   for (const std::string& warning : conf.warnings()) LOG_WARN("{}", warning);
   for (const std::string& warning : SiteWarnings(conf)) LOG_WARN("{}", warning);

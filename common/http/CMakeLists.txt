@@ -1,5 +1,5 @@
 tusk_library(common_html SRCS html.cc DEPS common_base)
-tusk_library(common_http SRCS http_client.cc http_connection.cc http_exchange.cc http_message.cc http_server.cc
+tusk_library(common_http SRCS host_check.cc http_client.cc http_connection.cc http_exchange.cc http_message.cc http_server.cc
                               message_parser.cc router.cc
              DEPS common_html common_base common_concurrent common_metrics common_net)
 tusk_test(common_http_test SRCS http_test.cc router_test.cc DEPS common_http common_testing LABELS unit)

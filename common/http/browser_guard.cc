@@ -54,28 +54,12 @@ Status BrowserRefusal(std::string why) {
 
 }  // namespace
 
-bool IsFromBrowser(const HttpRequest& request) {
-  const HttpHeaders& headers = request.headers;
-  // Node's fetch accepts the language "*".
-  const bool names_language =
-      headers.Has("Accept-Language") && headers.Get("Accept-Language") != "*";
-  return names_language || headers.Has("Origin") || headers.Has("Referer") ||
-         headers.Has("Sec-Fetch-Site") || headers.Get("User-Agent").starts_with("Mozilla/");
-}
-
 bool IsReadByAnotherOrigin(const HttpRequest& request) {
   return HasForeignOrigin(request) || request.headers.Has(kForwardedOriginHeader);
 }
 
-StatusOr<BrowserGuard> BrowserGuard::FromConfiguration(
-    const Configuration& conf, const std::vector<std::string>& own_addresses) {
+StatusOr<BrowserGuard> BrowserGuard::FromConfiguration(const Configuration& conf) {
   BrowserGuard guard;
-  ASSIGN_OR_RETURN(std::vector<std::string> hosts, conf.Get(keys::kHttpAllowedHosts));
-  hosts.push_back(LocalHostName());
-  for (const std::string& address : own_addresses) {
-    if (const auto own = ParseHostPort(address, 0); own.ok()) hosts.push_back(own->host);
-  }
-  ASSIGN_OR_RETURN(guard.hosts_, CompilePatterns(hosts, keys::kHttpAllowedHosts.name));
   ASSIGN_OR_RETURN(const bool has_cors, conf.Get(keys::kCorsEnabled));
   if (!has_cors) return guard;
   ASSIGN_OR_RETURN(const std::vector<std::string> origins, conf.Get(keys::kCorsOrigins));
@@ -88,8 +72,7 @@ StatusOr<BrowserGuard> BrowserGuard::FromConfiguration(
 
 HttpHandler BrowserGuard::Around(HttpHandler handler, HttpResponse (*refuse)(const Status&)) const {
   return [guard = *this, handler = std::move(handler), refuse](HttpRequest& request) {
-    Status allowed = guard.CheckHost(request);
-    if (allowed.ok()) allowed = guard.CheckOrigin(request);
+    const Status allowed = guard.CheckOrigin(request);
     HttpResponse response = !allowed.ok()          ? refuse(allowed)
                             : IsPreflight(request) ? HttpResponse::Empty()
                                                    : handler(request);
@@ -103,23 +86,6 @@ HttpHandler BrowserGuard::AroundForm(HttpHandler handler) const {
     if (request.headers.Get("Origin") == "null") request.headers.Remove("Origin");
     return guarded(request);
   };
-}
-
-bool BrowserGuard::KnowsHost(const HttpRequest& request) const {
-  const StatusOr<HostPort> called = ParseHostPort(request.headers.Get("Host"), 0);
-  return called.ok() &&
-         (called->host == "localhost" || SocketAddress::Parse(called->host, 0).ok() ||
-          MatchesAny(hosts_, called->host));
-}
-
-Status BrowserGuard::CheckHost(const HttpRequest& request) const {
-  if (!IsFromBrowser(request) || KnowsHost(request)) return Status::Ok();
-  const std::string_view given = request.headers.Get("Host");
-  const StatusOr<HostPort> called = ParseHostPort(given, 0);
-  return BrowserRefusal("A browser gets no files from this daemon under the name " +
-                        (called.ok() ? called->host : std::string(given)) +
-                        ": use its IP address, or add the name to " +
-                        std::string(keys::kHttpAllowedHosts.name));
 }
 
 Status BrowserGuard::CheckOrigin(const HttpRequest& request) const {

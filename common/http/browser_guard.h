@@ -3,8 +3,6 @@
 //
 // - A request that a page of another origin makes is refused, unless CORS is configured for it.
 // - Answers carry headers that forbid other pages to embed them as a script, an image or a frame.
-// - A site can make its own name lead to this machine (DNS rebinding), and then counts as our origin.
-//   So a browser must call us by an IP address or by a name that we know. Other programs may use any.
 //
 // Threads: a value; thread-safe.
 #pragma once
@@ -14,6 +12,7 @@
 #include <vector>
 
 #include "common/base/status.h"
+#include "common/http/host_check.h"
 #include "common/http/http_server.h"
 
 namespace re2 {
@@ -24,10 +23,6 @@ namespace tusk {
 
 class Configuration;
 
-// Whether the request may come from a browser. A script can change some of the headers that show
-// this, but it cannot remove them all.
-bool IsFromBrowser(const HttpRequest& request);
-
 // The gateway sends the visitor's Origin in this header.
 inline constexpr char kForwardedOriginHeader[] = "X-Forwarded-Origin";
 
@@ -36,11 +31,9 @@ bool IsReadByAnotherOrigin(const HttpRequest& request);
 
 class BrowserGuard {
  public:
-  // Allows no other origin, and no names but localhost.
+  // Allows no other origin.
   BrowserGuard() = default;
-  // `own_addresses` are the daemon's configured names, with or without a port.
-  static StatusOr<BrowserGuard> FromConfiguration(const Configuration& conf,
-                                                  const std::vector<std::string>& own_addresses);
+  static StatusOr<BrowserGuard> FromConfiguration(const Configuration& conf);
 
   // Returns `handler` behind the checks. It answers a browser's preflight requests itself.
   // `refuse` makes the answer to a request that is not allowed.
@@ -49,17 +42,13 @@ class BrowserGuard {
   // The same for the POST of a form, whose ticket somebody else checks. It may have the origin "null",
   // which a browser sends for our own pages if they are sandboxed or send no referrer.
   HttpHandler AroundForm(HttpHandler handler) const;
-  // Whether the request's Host is an IP address or a name that we know.
-  bool KnowsHost(const HttpRequest& request) const;
 
  private:
   using Patterns = std::vector<std::shared_ptr<const re2::RE2>>;
 
-  Status CheckHost(const HttpRequest& request) const;
   Status CheckOrigin(const HttpRequest& request) const;
   void AddHeaders(const HttpRequest& request, bool allowed, HttpHeaders* headers) const;
 
-  Patterns hosts_;
   Patterns origins_;  // Empty without CORS.
   std::vector<std::string> methods_;
   std::vector<std::string> headers_;

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "common/base/log.h"
+#include "common/net/owner_only.h"
 #include "common/net/tls.h"
 
 namespace tusk {
@@ -58,6 +59,7 @@ int StatusOfBadRequest(const Status& status) {
 HttpConnection::HttpConnection(Socket socket, const HttpServerOptions& options)
     : options_(options),
       socket_(std::move(socket)),
+      admission_(CheckPeer(socket_.fd())),
       awaits_tls_(options.tls),
       give_up_at_(Clock::Real()->Now() + options.idle_timeout) {}
 

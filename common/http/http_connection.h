@@ -29,6 +29,8 @@ class HttpConnection final : public HttpBodyReader {
 
   int fd() const { return socket_.fd(); }
   Socket& socket() { return socket_; }
+  // Whether the client's account may use this port (common/net/owner_only.h).
+  const Status& admission() const { return admission_; }
 
   // Reads what is there, without waiting. True: a whole header stands; false: not yet.
   // kUnavailable when the client has gone; other errors are for AnswerError.
@@ -82,6 +84,7 @@ class HttpConnection final : public HttpBodyReader {
 
   const HttpServerOptions& options_;
   Socket socket_;
+  const Status admission_;
   bool awaits_tls_;
   bool skipped_tls_ = false;
   std::string held_;  // received, not yet parsed

@@ -16,6 +16,7 @@
 #include "common/base/log.h"
 #include "common/concurrent/start_thread.h"
 #include "common/concurrent/thread_pool.h"
+#include "common/http/host_check.h"
 #include "common/http/http_connection.h"
 #include "common/http/router.h"
 #include "common/metrics/jmx_json.h"
@@ -381,6 +382,9 @@ void HttpServer::Impl::Release(ConnectionPtr connection, Next next) {
 }
 
 HttpResponse HttpServer::Impl::Handle(HttpConnection& connection, HttpRequest& request) {
+  const Status admitted =
+      connection.admission().ok() ? CheckHostOfBrowser(request) : connection.admission();
+  if (!admitted.ok()) return HttpResponse::Text(403, admitted.message() + "\n");
   const Router::Match match = Find(request);
   if (match.route < 0) {
     if (match.method_allowed)

@@ -6,9 +6,29 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 
+#include <mutex>
+
 #include "common/net/socket.h"
 
 namespace tusk {
+namespace {
+
+struct SocketDiagnostics {
+  std::mutex mu;  // Held from a question to its answer.
+  const Fd kernel{::socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG)};
+};
+
+// It is never destroyed, since servers may still run when the process exits.
+SocketDiagnostics& DiagnosticsOfProcess() {
+  static auto* const diagnostics = new SocketDiagnostics;
+  return *diagnostics;
+}
+
+}  // namespace
+
+void PrepareSocketOwners() {
+  DiagnosticsOfProcess();
+}
 
 std::optional<uid_t> PeerSocketOwner(const SocketAddress& peer, const SocketAddress& local) {
   if (peer.family() != AF_INET || local.family() != AF_INET) return std::nullopt;
@@ -31,13 +51,18 @@ std::optional<uid_t> PeerSocketOwner(const SocketAddress& peer, const SocketAddr
   } answer{};
 
   // The kernel answers during the send.
-  const Fd kernel(::socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG));
+  auto& [mu, kernel] = DiagnosticsOfProcess();
+  const std::lock_guard lock(mu);
   if (::send(kernel.get(), &request, sizeof(request), 0) != sizeof(request)) return std::nullopt;
   if (::recv(kernel.get(), &answer, sizeof(answer), MSG_DONTWAIT) != sizeof(answer))
     return std::nullopt;
   if (answer.header.nlmsg_type != SOCK_DIAG_BY_FAMILY) return std::nullopt;
-  // A closed socket seems to be root's, and in place of a missing one the kernel describes a listener.
-  if (answer.body.idiag_state != TCP_ESTABLISHED) return std::nullopt;
+  // In place of a missing socket the kernel describes a listener. A peer may have ended its sending.
+  const int state = answer.body.idiag_state;
+  if (state != TCP_ESTABLISHED && state != TCP_FIN_WAIT1 && state != TCP_FIN_WAIT2)
+    return std::nullopt;
+  // A socket that its process has closed has no inode, and seems to be root's.
+  if (answer.body.idiag_inode == 0) return std::nullopt;
   return answer.body.idiag_uid;
 }
 

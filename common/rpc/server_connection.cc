@@ -12,6 +12,7 @@
 
 #include "common/base/log.h"
 #include "common/base/web_url.h"
+#include "common/net/owner_only.h"
 #include "common/net/tls.h"
 #include "common/rpc/exceptions.h"
 #include "proto/hadoop/rpc_header.pb.h"
@@ -144,6 +145,7 @@ void ServerConnection::Start() {
   if (error) return Close("");  // gone already
   client_host_ = AddressText(client.address());
   client_port_ = client.port();
+  admission_ = CheckPeer(descriptor_);
   socket_->non_blocking(true, error);
   socket_->set_option(tcp::no_delay(true), error);
   socket_->set_option(boost::asio::socket_base::keep_alive(true), error);
@@ -316,6 +318,11 @@ void ServerConnection::OnHandshakeFrame(std::string_view frame) {
   }
   if (auto cipher = handshake_.ReleaseCipher()) StartCipher(std::move(cipher));
   if (!handshake_.established()) return;
+  if (!admission_.ok()) {
+    ++core_->counters.authentication_failures;
+    return Fatal(kRpcAuthorizationFailed, "", -1, RpcResponseHeaderProto::FATAL_UNAUTHORIZED,
+                 admission_);
+  }
   input_.set_max_frame_bytes(core_->options.max_frame_bytes);
   RpcPeer peer = handshake_.caller();
   peer.host = client_host_;

@@ -100,7 +100,8 @@ class ServerConnection final : public RpcCallOwner,
   // On the loop's thread.
   std::optional<boost::asio::ip::tcp::socket> socket_;
   ByteStream stream_;
-  bool may_be_tls_;  // until the first byte has come
+  bool may_be_tls_;   // until the first byte has come
+  Status admission_;  // A refusal is sent after the handshake, where clients expect it.
   RpcHandshake handshake_;
   FrameBuffer input_;
   std::shared_ptr<const RpcPeer> peer_;  // replaced when groups become known

@@ -38,8 +38,7 @@ StatusOr<HttpResponse> ServeRequest(const ServiceOptions& options, const Operati
 
 }  // namespace
 
-StatusOr<ServiceOptions> ServiceOptions::FromConfiguration(
-    const Configuration& conf, const std::vector<std::string>& own_addresses) {
+StatusOr<ServiceOptions> ServiceOptions::FromConfiguration(const Configuration& conf) {
   ServiceOptions options;
   ASSIGN_OR_RETURN(options.enabled, conf.Get(keys::kWebHdfsEnabled));
   ASSIGN_OR_RETURN(options.default_user, conf.Get(keys::kHttpStaticUser));
@@ -49,7 +48,7 @@ StatusOr<ServiceOptions> ServiceOptions::FromConfiguration(
     return InvalidArgumentError(options.user_pattern->error())
         .WithContext(keys::kWebHdfsUserPattern.name);
   }
-  ASSIGN_OR_RETURN(options.guard, BrowserGuard::FromConfiguration(conf, own_addresses));
+  ASSIGN_OR_RETURN(options.guard, BrowserGuard::FromConfiguration(conf));
   return options;
 }
 

@@ -19,9 +19,8 @@ struct ServiceOptions {
   std::shared_ptr<const re2::RE2> user_pattern;  // Null allows any name.
   BrowserGuard guard;
 
-  // `own_addresses` as for BrowserGuard. kInvalidArgument names the key.
-  static StatusOr<ServiceOptions> FromConfiguration(const Configuration& conf,
-                                                    const std::vector<std::string>& own_addresses);
+  // kInvalidArgument names the key.
+  static StatusOr<ServiceOptions> FromConfiguration(const Configuration& conf);
 };
 
 // It may block. The request lives only during the call.

@@ -21,7 +21,7 @@ class WebHdfsServiceTest : public ::testing::Test {
                         .path = kPathPrefix + PercentDecode(path),
                         .query = ParseQuery(query)};
     for (const auto& [name, value] : headers) request.headers.Add(name, value);
-    const auto options = ServiceOptions::FromConfiguration(conf_, {"master.example:9870"});
+    const auto options = ServiceOptions::FromConfiguration(conf_);
     return MakeHandler(*options, [](const Request& accepted) {
       return HttpResponse::Text(200, accepted.acting_user() + " " + accepted.path);
     })(request);
@@ -71,17 +71,6 @@ TEST_F(WebHdfsServiceTest, ANameThatJsonCannotCarryIsRefused) {
   for (const char* path : {"/a%00", "/%FF", "/%C0%AF", "/%ED%A0%80", "/%E2%82"}) {
     EXPECT_THAT(Ask("PUT", path, "op=MKDIRS").body, HasSubstr("InvalidPathException")) << path;
   }
-}
-
-TEST_F(WebHdfsServiceTest, ABrowserMustUseAKnownNameButAProgramNeedNot) {
-  EXPECT_EQ(StatusFor({{"Host", "other.example:9870"}}), 200);
-  EXPECT_EQ(StatusFor({{"Host", "other.example:9870"}, {"Accept-Language", ""}}), 403);
-  for (const char* host : {"Master.Example:1", "localhost", "127.0.0.1:9870", "[::1]:9870"}) {
-    EXPECT_EQ(StatusFor({{"Host", host}, {"Accept-Language", "en"}}), 200) << host;
-  }
-  conf_.Set("tusk.http.allowed-hosts", "*.example");
-  EXPECT_EQ(StatusFor({{"Host", "other.example"}, {"Accept-Language", "en"}}), 200);
-  EXPECT_EQ(StatusFor({{"Host", "other.example.test"}, {"Accept-Language", "en"}}), 403);
 }
 
 TEST_F(WebHdfsServiceTest, AnotherOriginGetsOnlyWhatCorsAllows) {

@@ -8,6 +8,7 @@
 #include "common/config/core_keys.h"
 #include "common/config/hdfs_keys.h"
 #include "common/config/key_suffix.h"
+#include "common/daemon/reach.h"
 #include "common/datatransfer/time_out.h"
 #include "common/io/directory_mode.h"
 #include "common/net/own_host.h"
@@ -82,7 +83,11 @@ Status ReadAddresses(const Configuration& conf, DatanodeOptions* out) {
   ASSIGN_OR_RETURN(const HostPort data, Address(conf, keys::kDataNodeAddress));
   ASSIGN_OR_RETURN(out->host_name, conf.Get(keys::kDataNodeHostName));
   const bool bound = !IsAnyHost(data.host);
-  const OwnHost own = OwnHost::Find(bound ? data.host : out->host_name, namenode);
+  const std::string name =
+      HostOrLoopback(conf, bound ? data.host : out->host_name,
+                     {&keys::kDataNodeAddress, &keys::kNameNodeRpcAddress,
+                      &keys::kNameNodeRpcBindHost, &keys::kNameNodeLinkAddress});
+  const OwnHost own = OwnHost::Find(name, namenode);
   if (const std::string warning = own.Warning(keys::kDataNodeAddress.name); !warning.empty()) {
     LOG_WARN("{}", warning);
   }
@@ -112,9 +117,7 @@ StatusOr<std::optional<VolumeScannerOptions>> ReadScannerOptions(const Configura
 
 // `out` has its addresses already.
 Status ReadWebHdfs(const Configuration& conf, DatanodeOptions* out) {
-  ASSIGN_OR_RETURN(const std::string http, conf.Get(keys::kDataNodeHttpAddress));
-  ASSIGN_OR_RETURN(out->webhdfs.service,
-                   webhdfs::ServiceOptions::FromConfiguration(conf, {out->host_name, http}));
+  ASSIGN_OR_RETURN(out->webhdfs.service, webhdfs::ServiceOptions::FromConfiguration(conf));
   ASSIGN_OR_RETURN(const std::string rpc, conf.Get(keys::kNameNodeRpcAddress));
   StatusOr<client::ClientOptions>& client = out->webhdfs.client;
   // The user is a placeholder: each request names its own.

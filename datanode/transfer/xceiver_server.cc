@@ -13,6 +13,7 @@
 #include "common/base/log.h"
 #include "common/concurrent/start_thread.h"
 #include "common/net/own_host.h"
+#include "common/net/owner_only.h"
 #include "datanode/transfer/xceiver.h"
 
 namespace tusk::datanode {
@@ -130,6 +131,7 @@ void XceiverServer::AcceptFrom(Listener* listener, bool local) {
       }
       return;
     }
+    if (!CheckPeer(socket->fd()).ok()) continue;  // The NameNode has told such a client why.
     const TransferOptions& options = context_->options;
     auto connection = std::make_shared<PeerConnection>(
         std::move(socket).value(), local, options.socket_timeout, options.write_timeout);

@@ -7,6 +7,7 @@
 
 #include "common/base/web_url.h"
 #include "common/concurrent/start_thread.h"
+#include "common/net/owner_only.h"
 #include "journal/server/journal_codec.h"
 #include "journal/server/line_frame.h"
 
@@ -86,7 +87,7 @@ void JournalPort::AcceptAll() {
       StatusOr<Socket> socket = listener.Accept(AtOnce());
       const Code code = socket.status().code();
       if (code == Code::kCancelled) return;
-      if (socket.ok()) silent.push_back(std::move(socket).value());
+      if (socket.ok() && CheckPeer(socket->fd()).ok()) silent.push_back(std::move(socket).value());
       // Out of descriptors, the listener stays readable. A silent connection makes room, or time does.
       const bool failed = !socket.ok() && code != Code::kDeadlineExceeded;
       if (failed && silent.empty()) std::this_thread::sleep_for(kAcceptPause);

@@ -9,6 +9,7 @@
 #include "common/concurrent/thread_pool.h"
 #include "common/config/core_keys.h"
 #include "common/config/journal_keys.h"
+#include "common/daemon/reach.h"
 #include "common/grpc/channel.h"
 #include "common/http/daemon_page.h"
 #include "common/http/http_server.h"
@@ -76,8 +77,10 @@ StatusOr<JournalnodeOptions> JournalnodeOptions::FromConfiguration(const Configu
   ASSIGN_OR_RETURN(options.timeouts, JournalTimeouts::FromConfiguration(conf));
   ASSIGN_OR_RETURN(options.quorums, PossibleQuorums(conf));
   if (!conf.IsSet(keys::kJournalNodeRpcAddress.name)) {
+    // A JournalNode of several machines may have site files that name nothing at all.
+    const std::string name = conf.IsSet(keys::kDefaultFs.name) ? HostOrLoopback(conf, "", {}) : "";
     const OwnHost own =
-        FindOwnHost(options.quorums.empty() ? QuorumAddress() : options.quorums.front());
+        options.quorums.empty() ? OwnHost::Find(name) : FindOwnHost(options.quorums.front());
     options.bind = own.ListenAt(options.bind, /*chosen=*/false);
     const std::string warning = own.Warning(keys::kJournalNodeRpcAddress.name);
     if (!warning.empty()) LOG_WARN("{}", warning);

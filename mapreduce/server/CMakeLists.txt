@@ -46,6 +46,7 @@ tusk_library(
        common_pages
        common_rpc
        common_config
+       common_daemon
        common_security
        common_base)
 

@@ -15,7 +15,9 @@
 #include "common/config/resource_managers.h"
 #include "common/config/security_keys.h"
 #include "common/config/yarn_keys.h"
+#include "common/daemon/reach.h"
 #include "common/http/file_requests.h"
+#include "common/net/known_hosts.h"
 #include "common/net/own_host.h"
 #include "common/net/socket_owner.h"
 #include "common/security/request_signature.h"
@@ -62,6 +64,8 @@ Status DriverPage::Start(const Configuration& configuration, const ClusterLinks&
   ASSIGN_OR_RETURN(report_file_, configuration.Get(keys::kJobReportFile));
   ASSIGN_OR_RETURN(const int64_t port, configuration.Get(keys::kJobPagePort));
   if (port < 0) return Status::Ok();
+  RETURN_IF_ERROR(AddConfiguredHosts(configuration));
+  AddKnownHosts({host});
   auto server = Listen({host, static_cast<int>(port)}, proxy_key);
   if (!server.ok() && port != 0) server = Listen({host, 0}, proxy_key);
   if (!server.ok()) {

@@ -17,6 +17,8 @@
 #include "common/base/log.h"
 #include "common/concurrent/start_thread.h"
 #include "common/config/core_keys.h"
+#include "common/daemon/reach.h"
+#include "common/net/owner_only.h"
 #include "mapreduce/client/container_launch.h"
 #include "mapreduce/formats/file_systems.h"
 #include "mapreduce/server/driver_process.h"
@@ -108,10 +110,14 @@ std::shared_ptr<Engine>* BeginBesideUser(const char* role, int argc, char** argv
   StartLog(role, session->path, session->configuration);
   ConfigureFileSystems(session->configuration);
   if (std::string_view(role) == kClientRole) {
+    const StatusOr<bool> owner_only = IsOwnerOnly(session->configuration);
+    if (!owner_only.ok()) CannotStart(owner_only.status());
+    if (*owner_only) AdmitOnlyOwner();
     auto environment = SubmitUnmanaged(*session);
     if (!environment.ok()) CannotStart(environment.status());
     return BeginDriver(std::move(environment).value(), argc, argv);
   }
+  AdmitOnlyOwner("the page of a local program is not shared");
   driver_pid = ::getpid();
   local = new LocalProcess;
   session->standalone = std::string_view(role) == kStandaloneRole;
@@ -139,6 +145,7 @@ void* tusk_program_begin(int argc, char** argv, const char* role) {
     if (!environment.ok()) Die(role, environment.status());
     StartLog(role, environment->log_directory, environment->configuration);
     ConfigureFileSystems(environment->configuration);
+    if (std::getenv(tusk::kOwnerOnlyVariable) != nullptr) tusk::AdmitOnlyOwner();
     if (std::string_view(role) == kRunnerRole) RunRunner(std::move(environment).value());
     auto* const engine = BeginDriver(std::move(environment).value(), argc, argv);
     if (const tusk::Status watched = WatchProgramErrors(&Finish); !watched.ok()) {

@@ -201,9 +201,7 @@ Status ReadAddresses(const Configuration& conf, NamenodeOptions* out) {
 
 // `out` has its addresses and its superuser already.
 Status ReadWeb(const Configuration& conf, NamenodeOptions* out) {
-  ASSIGN_OR_RETURN(const std::string http, conf.Get(keys::kNameNodeHttpAddress));
-  ASSIGN_OR_RETURN(out->web.service,
-                   webhdfs::ServiceOptions::FromConfiguration(conf, {out->rpc_address.host, http}));
+  ASSIGN_OR_RETURN(out->web.service, webhdfs::ServiceOptions::FromConfiguration(conf));
   ASSIGN_OR_RETURN(out->web.home_prefix, conf.Get(keys::kUserHomePrefix));
   out->web.superuser = out->namesystem.fs_owner;
   out->web.names_default_user = conf.IsSet(keys::kHttpStaticUser.name);

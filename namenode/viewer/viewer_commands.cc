@@ -15,7 +15,10 @@
 #include "common/config/namenode_keys.h"
 #include "common/config/security_keys.h"
 #include "common/daemon/daemon.h"
+#include "common/daemon/reach.h"
 #include "common/io/env.h"
+#include "common/net/known_hosts.h"
+#include "common/net/owner_only.h"
 #include "common/webhdfs/service.h"
 #include "namenode/viewer/edits_viewer.h"
 #include "namenode/viewer/image_views.h"
@@ -141,8 +144,11 @@ Status CheckFilesOfViewer(const ViewerOptions& options) {
 
 Status ServeImage(const StoredImage& image, const std::string& address, const Configuration& conf) {
   ASSIGN_OR_RETURN(const HostPort bind, ParseHostPort(address));
-  ASSIGN_OR_RETURN(auto service, webhdfs::ServiceOptions::FromConfiguration(conf, {address}));
+  ASSIGN_OR_RETURN(auto service, webhdfs::ServiceOptions::FromConfiguration(conf));
   service.enabled = true;
+  AdmitOnlyOwner("open the image with a viewer of your own");
+  RETURN_IF_ERROR(AddConfiguredHosts(conf));
+  AddKnownHosts({bind.host});
   BlockStopSignals();
   HttpServer server({.bind = bind, .threads = 2, .tls = false});
   webhdfs::AddRoutes(&server, service, std::bind_front(AnswerFromImage, std::cref(image)));

@@ -16,7 +16,7 @@ findings() { tusk doctor "$@" || true; }
 
 echo "an open cluster"
 if deep; then start_cluster --workers 1 --ha; else start_cluster --workers 1; fi
-expect_contains "$(cat start.log)" "Anybody on this machine can use it"
+expect_contains "$(cat start.log)" "Only your account can use it"
 expect_contains "$(findings)" "secure mode is off"
 refused "no secure cluster" tusk token list
 hdfs dfs -mkdir -p /user/ann /user/Dee /user/hive/warehouse

@@ -78,7 +78,7 @@ if [ "${1:-}" = --hosts ]; then
   shift
   prepare_hosts
 else
-  start_cluster --workers 3 ${ha:+"$ha"} "${settings[@]/#/-D}"
+  start_cluster --share --workers 3 ${ha:+"$ha"} "${settings[@]/#/-D}"
   NAMENODE_HTTP=$(conf_value dfs.namenode.http-address)
   [ -z "$ha" ] || NAMENODE_HTTP=$(conf_value dfs.nameservices)
 fi

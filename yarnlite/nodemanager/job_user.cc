@@ -7,6 +7,7 @@
 #include <set>
 
 #include "common/base/log.h"
+#include "common/net/owner_only.h"
 #include "common/security/user_database.h"
 #include "yarnlite/nodemanager/accounts.h"
 #include "yarnlite/nodemanager/folder_acl.h"
@@ -97,6 +98,7 @@ Status JobUser::CheckReaches(const std::string& user, const std::string& folder)
 
 Status JobUser::MakeFolderOf(const std::string& user, const std::string& folder) const {
   RETURN_IF_ERROR(MakeClosedDirs(folder));
+  if (AdmitsOnlyOwner()) return SetGroupAndMode(folder, S_IRWXU);
   if (!is_per_user()) return Status::Ok();
   RETURN_IF_ERROR(Admit(std::filesystem::path(folder).parent_path()));
   ASSIGN_OR_RETURN(const uid_t id, executor_->IdOf(user));

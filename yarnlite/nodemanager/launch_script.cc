@@ -9,6 +9,7 @@
 #include "common/base/bytes.h"
 #include "common/base/hex.h"
 #include "common/base/text.h"
+#include "common/net/owner_only.h"
 #include "yarnlite/api/text_limits.h"
 #include "yarnlite/nodemanager/shuffle_handler.h"
 
@@ -249,6 +250,7 @@ std::vector<std::pair<std::string, std::string>> Fixed(const LaunchScriptInput& 
       {"HOME", input.work_dir + "/" + FreeName(kHomeFolder, input)},
       {"PWD", input.work_dir},
   };
+  if (AdmitsOnlyOwner()) fixed.emplace_back(kOwnerOnlyVariable, "1");
   if (!input.token_file.empty()) {
     fixed.emplace_back("HADOOP_TOKEN_FILE_LOCATION", input.token_file);
   }

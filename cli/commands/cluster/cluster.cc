@@ -18,6 +18,7 @@
 #include "common/config/configuration.h"
 #include "common/config/namenode_keys.h"
 #include "common/config/security_keys.h"
+#include "common/config/sharing_keys.h"
 #include "common/config/yarn_keys.h"
 #include "common/io/env.h"
 #include "common/net/socket.h"
@@ -387,7 +388,8 @@ Status LocalCluster::Start(const ClusterOptions& given, const std::string& targe
   // In a folder that is not empty, daemons may have disks of their own.
   if (IsEmptyFolder(options.dir)) RETURN_IF_ERROR(CheckRoom(options));
   // Other accounts and their jobs need the site files, and must not be able to change them.
-  if (IsTurnedOn(options, keys::kSecureMode)) ::umask(S_IWGRP | S_IWOTH);
+  if (IsTurnedOn(options, keys::kSecureMode) || IsTurnedOn(options, keys::kClusterShared))
+    ::umask(S_IWGRP | S_IWOTH);
   RETURN_IF_ERROR(env->MakeDirs(paths.run));
   RETURN_IF_ERROR(env->MakeDirs(paths.logs));
   ASSIGN_OR_RETURN(const auto lock, env->Lock(paths.run + "/cluster.lock"));
@@ -410,6 +412,7 @@ Status LocalCluster::Start(const ClusterOptions& given, const std::string& targe
   Starter starter(options, target);
   RETURN_IF_ERROR(starter.Check());
   RETURN_IF_ERROR(WriteConfFolder(options));
+  RETURN_IF_ERROR(SetRightsOfFolders(options));
   RETURN_IF_ERROR(PrepareWorkerDisks(options, running_workers));
   RETURN_IF_ERROR(SaveOptions(options));
   return starter.Run();

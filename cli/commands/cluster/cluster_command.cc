@@ -26,6 +26,7 @@
 #include "common/config/configuration.h"
 #include "common/config/disk_keys.h"
 #include "common/config/security_keys.h"
+#include "common/config/sharing_keys.h"
 
 namespace tusk::cli {
 
@@ -34,7 +35,7 @@ namespace {
 constexpr const char* kClusterUsage =
     R"(usage: tusk cluster start  [--dir DIR] [--lesson] [--workers N] [--racks R] [--ha]
                            [--base-port P] [--namenode-port P] [--disk hdd|RATE,SEEK|real]
-                           [--secure] [--encrypt] [-D key=value]... [--json]
+                           [--share] [--secure] [--encrypt] [-D key=value]... [--json]
        tusk cluster status [--dir DIR] [--json]
        tusk cluster stop   [--dir DIR]
        tusk cluster start|status|stop|restart DAEMON [--dir DIR]
@@ -42,10 +43,12 @@ constexpr const char* kClusterUsage =
 Runs a cluster on this machine: a NameNode, a ResourceManager and a history server on 127.0.0.1,
 and N workers (default 3), each a DataNode and a NodeManager on its own address (127.0.10.1, ...).
 The cluster remembers its options. On a running one, start revives dead daemons and adds workers.
+Only your account can use it, until you add --share or --secure.
   --dir            the cluster's folder; commands then need HADOOP_CONF_DIR=DIR/conf. Without it,
                    the cluster is your own in ~/.local/share/tusk, which commands find by themselves
   --lesson         4 workers of 256 MB on 2 racks, blocks of 1 MB, and a worker is dead after 10 s
   --ha             two NameNodes, two ResourceManagers and three JournalNodes; cannot be undone
+  --share          lets this machine's other accounts use it, under any name and with your rights
   --secure         authenticates every caller; this machine's accounts log in under their own names
   --encrypt        the same, and encrypts the traffic
   --base-port      moves all ports away from Hadoop's defaults
@@ -100,6 +103,10 @@ Syntax ClusterSyntax(ClusterArguments* out) {
     out->overrides.emplace_back(keys::kDisk.name, speed);
     return DiskSpeed::Parse(speed).status();
   };
+  const auto share = [out](const std::string&) {
+    out->overrides.emplace_back(keys::kClusterShared.name, "true");
+    return Status::Ok();
+  };
   const auto secure = [out](const std::string&) {
     out->overrides.emplace_back(keys::kSecureMode.name, "true");
     return Status::Ok();
@@ -125,6 +132,7 @@ Syntax ClusterSyntax(ClusterArguments* out) {
                   Option::Flag("--lesson", &out->lesson),
                   Option::Flag("--ha", &out->ha),
                   Option::Flag("--json", &out->json),
+                  {"--share", share, /*takes_value=*/false},
                   {"--secure", secure, /*takes_value=*/false},
                   {"--encrypt", encrypt, /*takes_value=*/false},
                   {"--disk", set_disk},
@@ -216,6 +224,10 @@ void PrintSlowDisks(const ClusterOptions& options) {
 void PrintWhoCanUse(const ClusterOptions& options) {
   const auto conf = Configuration::Load(ClusterPaths(options.dir).conf).value_or(Configuration());
   const auto is_on = [&](const BoolKey& key) { return conf.Get(key).value_or(false); };
+  if (IsOwnerOnly(options)) {
+    std::puts("Only your account can use it; --secure or --share admits others.");
+    return;
+  }
   if (!is_on(keys::kSecureMode)) {
     std::puts("Anybody on this machine can use it, under any name; --secure changes that.");
     return;

@@ -9,6 +9,7 @@
 #include "common/base/hex.h"
 #include "common/base/installation.h"
 #include "common/config/core_keys.h"
+#include "common/io/directory_mode.h"
 #include "common/io/env.h"
 #include "common/net/socket.h"
 #include "common/security/digest.h"
@@ -59,6 +60,7 @@ Status SiteDaemons::Start() {
   const ClusterPaths paths(state_dir_);
   RETURN_IF_ERROR(Env::Posix()->MakeDirs(paths.run));
   RETURN_IF_ERROR(Env::Posix()->MakeDirs(paths.logs));
+  SetDirectoryMode(state_dir_, 0700);
   ASSIGN_OR_RETURN(const auto lock, Env::Posix()->Lock(paths.run + "/cluster.lock"));
   RETURN_IF_ERROR(MakeSecret(state_dir_ + "/secret"));
   std::vector<LocalDaemon*> started;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <filesystem>
 #include <variant>
 
 #include "cli/commands/cluster/sheet_user.h"
@@ -14,6 +15,8 @@
 #include "common/config/hadoop_xml.h"
 #include "common/config/namenode_keys.h"
 #include "common/config/security_keys.h"
+#include "common/daemon/reach.h"
+#include "common/io/directory_mode.h"
 #include "common/io/env.h"
 #include "common/rpc/encryption.h"
 #include "yarnlite/api/machine.h"
@@ -157,6 +160,7 @@ Keys LayoutKeys(const ClusterOptions& options) {
       {"hadoop.tmp.dir", options.dir + "/tmp"},
       {"net.topology.table.file.name", paths.rack_table},
       {"tusk.cluster.secret.file", paths.secret},
+      {"tusk.cluster.shared", "false"},
       {"dfs.replication", std::to_string(std::min(3, options.workers))},
       {"tusk.domain.socket.path", paths.domain_socket},
       // Monitoring looks the port up here. Each DataNode is given its own address.
@@ -277,6 +281,26 @@ StatusOr<std::string> WithAddedKeys(const std::string& path, const std::string& 
 
 bool IsTurnedOn(const ClusterOptions& options, const BoolKey& key) {
   return OverridesOf(options).Get(key).value_or(false);
+}
+
+bool IsOwnerOnly(const ClusterOptions& options) {
+  const StatusOr<Configuration> conf = Configuration::Load(ClusterPaths(options.dir).conf);
+  return !conf.ok() || tusk::IsOwnerOnly(*conf).value_or(true);
+}
+
+Status SetRightsOfFolders(const ClusterOptions& options) {
+  namespace fs = std::filesystem;
+  const ClusterPaths paths(options.dir);
+  const bool closes = IsOwnerOnly(options);
+  // The masters and JournalNodes close their own folders.
+  for (const std::string& folder : {paths.conf, paths.run, paths.logs, paths.workers}) {
+    RETURN_IF_ERROR(Env::Posix()->MakeDirs(folder));
+    std::error_code error;
+    const bool is_closed = fs::status(folder, error).permissions() == fs::perms::owner_all;
+    if (closes) SetDirectoryMode(folder, 0700);
+    if (!closes && is_closed && folder != paths.logs) SetDirectoryMode(folder, 0755);
+  }
+  return Status::Ok();
 }
 
 Status LimitNewAuthority(ClusterOptions* options) {
@@ -400,7 +424,8 @@ Status SaveOptions(const ClusterOptions& options) {
   for (const auto& [key, value] : options.site_edits)
     saved.Set(std::string(kSiteEdit) + key, value);
   if (!options.sheet_user.empty()) saved.Set(kSheetUser, options.sheet_user);
-  return Env::Posix()->WriteFileAtomically(ClusterPaths(options.dir).options, saved.ToXml());
+  const int mode = IsOwnerOnly(options) ? 0600 : 0644;  // The overrides may hold passwords.
+  return Env::Posix()->WriteFileAtomically(ClusterPaths(options.dir).options, saved.ToXml(), mode);
 }
 
 Status MakeSecret(const std::string& path) {

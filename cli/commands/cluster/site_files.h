@@ -37,4 +37,9 @@ Status LimitNewAuthority(ClusterOptions* options);
 // Writes a cluster's secret (mode 0600) to `path`, unless that file exists.
 Status MakeSecret(const std::string& path);
 
+// Whether the written site files make the cluster admit only its owner.
+bool IsOwnerOnly(const ClusterOptions& options);
+// Closes the folders of such a cluster to other accounts. Of any other, it opens those that they need.
+Status SetRightsOfFolders(const ClusterOptions& options);
+
 }  // namespace tusk::cli

@@ -9,7 +9,9 @@
 #include "common/concurrent/timer.h"
 #include "common/config/engine_keys.h"
 #include "common/config/resource_managers.h"
+#include "common/config/yarn_keys.h"
 #include "common/daemon/daemon.h"
+#include "common/daemon/reach.h"
 #include "common/http/cluster_links.h"
 #include "common/http/daemon_page.h"
 #include "common/http/http_server.h"
@@ -95,7 +97,8 @@ StatusOr<HostPort> ListenAddress(const Configuration& conf, const StringKey& key
   ASSIGN_OR_RETURN(const std::string text, HistoryAddress(conf, key));
   const auto address = ParseHostPort(text);
   if (!address.ok()) return address.status().WithContext(key.name);
-  return OwnHost::Find(address->host).ListenAt(*address, conf.IsSet(key.name));
+  const std::string host = HostOrLoopback(conf, address->host, {&keys::kResourceManagerHost});
+  return OwnHost::Find(host).ListenAt(*address, conf.IsSet(key.name));
 }
 
 StatusOr<std::unique_ptr<RpcServer>> ServeJavaClients(

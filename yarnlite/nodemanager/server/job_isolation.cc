@@ -9,6 +9,7 @@
 #include "common/base/log.h"
 #include "common/config/security_keys.h"
 #include "common/config/yarn_keys.h"
+#include "common/net/owner_only.h"
 #include "common/security/user.h"
 #include "yarnlite/nodemanager/accounts.h"
 
@@ -74,6 +75,12 @@ Status SetUpJobIsolation(NodeManagerServerOptions* options) {
   ASSIGN_OR_RETURN(const bool secure, options->conf.Get(keys::kSecureMode));
   ASSIGN_OR_RETURN(const std::string named, options->conf.Get(keys::kContainerExecutor));
   if (!secure && named.empty()) return Status::Ok();
+  if (AdmitsOnlyOwner()) {
+    return FailedPreconditionError(
+        std::string(keys::kContainerExecutor.name) +
+        " runs jobs under other accounts, which this cluster does not admit: use secure mode, or "
+        "set tusk.cluster.shared to true");
+  }
   ASSIGN_OR_RETURN(const std::string owner, ProcessUserName());
   if (!named.empty()) {
     return UseNamedExecutor(named, secure, owner, options)

@@ -19,6 +19,7 @@
 #include "common/config/resource_managers.h"
 #include "common/config/security_keys.h"
 #include "common/config/yarn_keys.h"
+#include "common/daemon/reach.h"
 #include "common/http/http_server.h"
 #include "common/httpauth/authenticator.h"
 #include "common/net/own_host.h"
@@ -150,7 +151,12 @@ Status ReadAddresses(const Configuration& conf, NodeManagerServerOptions* out) {
   std::string& host = out->core.id.host;
   ASSIGN_OR_RETURN(host, conf.Get(keys::kNodeManagerHost));
   ASSIGN_OR_RETURN(const std::string bind_host, conf.Get(keys::kNodeManagerBindHost));
-  const OwnHost own = OwnHost::Find(IsAnyHost(masters.host) ? host : masters.host, targets.front());
+  const std::string name = HostOrLoopback(
+      conf, IsAnyHost(masters.host) ? host : masters.host,
+      {&keys::kNodeManagerAddress, &keys::kNodeManagerBindHost, &keys::kResourceManagerHost,
+       &keys::kResourceManagerBindHost, &keys::kResourceManagerAddress,
+       &keys::kResourceTrackerAddress, &keys::kResourceManagerLinkAddress});
+  const OwnHost own = OwnHost::Find(name, targets.front());
   if (const std::string warning = own.Warning(keys::kNodeManagerAddress.name); !warning.empty()) {
     LOG_WARN("{}", warning);
   }

@@ -8,6 +8,7 @@
 #include "common/config/http_keys.h"
 #include "common/config/yarn_keys.h"
 #include "common/http/request_user.h"
+#include "common/net/known_hosts.h"
 #include "yarnlite/api/text_limits.h"
 #include "yarnlite/resourcemanager/rest/rest_answers.h"
 #include "yarnlite/resourcemanager/rest/submission_json.h"
@@ -33,7 +34,7 @@ Status CheckMayChange(const RestChangeOptions& options, const HttpRequest& reque
     return PermissionDeniedError(
         "A web page may not submit or kill applications: call without Origin and Referer");
   }
-  if (!options.guard.KnowsHost(request)) {
+  if (!IsKnownHost(request.headers.Get("Host"))) {
     return PermissionDeniedError(
         "This ResourceManager is not known as " + std::string(request.headers.Get("Host")) +
         ": use its IP address, or add the name to " + std::string(keys::kHttpAllowedHosts.name));
@@ -117,13 +118,11 @@ StatusOr<HttpResponse> ChangeIfAllowed(RestChange change, const RestBackend& bac
 
 }  // namespace
 
-StatusOr<RestChangeOptions> RestChangeOptions::FromConfiguration(const Configuration& conf,
-                                                                 const std::string& web_address) {
+StatusOr<RestChangeOptions> RestChangeOptions::FromConfiguration(const Configuration& conf) {
   RestChangeOptions options;
   ASSIGN_OR_RETURN(options.enabled, conf.Get(keys::kRestChangesEnabled));
   if (!options.enabled) return options;
   ASSIGN_OR_RETURN(options.static_user, conf.Get(keys::kHttpStaticUser));
-  ASSIGN_OR_RETURN(options.guard, BrowserGuard::FromConfiguration(conf, {web_address}));
   return options;
 }
 

@@ -11,7 +11,7 @@
 
 #include <string>
 
-#include "common/http/browser_guard.h"
+#include "common/http/http_server.h"
 #include "common/security/group_mapping.h"
 #include "yarnlite/resourcemanager/resource_manager.h"
 #include "yarnlite/resourcemanager/rpc/job_tokens.h"
@@ -21,10 +21,8 @@ namespace tusk::yarnlite {
 struct RestChangeOptions {
   bool enabled = false;
   std::string static_user;  // The caller of a request without user.name.
-  BrowserGuard guard;
 
-  static StatusOr<RestChangeOptions> FromConfiguration(const Configuration& conf,
-                                                       const std::string& web_address);
+  static StatusOr<RestChangeOptions> FromConfiguration(const Configuration& conf);
 };
 
 struct RestBackend {

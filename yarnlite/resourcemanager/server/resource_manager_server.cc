@@ -12,6 +12,7 @@
 #include "common/config/resource_managers.h"
 #include "common/config/security_keys.h"
 #include "common/config/yarn_keys.h"
+#include "common/daemon/reach.h"
 #include "common/fault/fault_point.h"
 #include "common/grpc/server.h"
 #include "common/http/http_server.h"
@@ -60,7 +61,8 @@ Status ReadAddresses(const Configuration& conf, ResourceManagerServerOptions* ou
   }
   const std::string suffix = id.empty() ? "" : "." + id;
   ASSIGN_OR_RETURN(const std::string bind_host, conf.Get(keys::kResourceManagerBindHost));
-  const OwnHost own = OwnHost::Find(host);
+  const OwnHost own = OwnHost::Find(
+      HostOrLoopback(conf, host, {&keys::kResourceManagerHost, &keys::kResourceManagerBindHost}));
   if (const std::string warning = own.Warning(keys::kResourceManagerHost.name);
       !warning.empty() && bind_host.empty()) {
     LOG_WARN("{}", warning);
@@ -132,10 +134,8 @@ StatusOr<ResourceManagerServerOptions> ResourceManagerServerOptions::FromConfigu
   options.conf = conf;
   RETURN_IF_ERROR(ReadAddresses(conf, &options));
   ASSIGN_OR_RETURN(options.log, LogStorageOptions::FromConfiguration(conf));
-  ASSIGN_OR_RETURN(options.rest,
-                   RestChangeOptions::FromConfiguration(conf, options.core.web_address));
-  ASSIGN_OR_RETURN(options.gateway,
-                   GatewayOptions::FromConfiguration(conf, options.core.web_address));
+  ASSIGN_OR_RETURN(options.rest, RestChangeOptions::FromConfiguration(conf));
+  ASSIGN_OR_RETURN(options.gateway, GatewayOptions::FromConfiguration(conf));
   options.links = ClusterLinks::ForYarn(conf);
   ASSIGN_OR_RETURN(options.cluster_secret_file, conf.Get(keys::kClusterSecretFile));
   ASSIGN_OR_RETURN(const std::string rack_table, conf.Get(keys::kTopologyTableFile));

@@ -295,13 +295,12 @@ class Gateway {
 
 }  // namespace
 
-StatusOr<GatewayOptions> GatewayOptions::FromConfiguration(const Configuration& conf,
-                                                           const std::string& web_address) {
+StatusOr<GatewayOptions> GatewayOptions::FromConfiguration(const Configuration& conf) {
   GatewayOptions options;
   ASSIGN_OR_RETURN(options.table_file, conf.Get(keys::kGatewayFile));
   ASSIGN_OR_RETURN(const bool secure, conf.Get(keys::kSecureMode));
   if (options.table_file.empty() && !secure) return options;
-  ASSIGN_OR_RETURN(options.guard, BrowserGuard::FromConfiguration(conf, {web_address}));
+  ASSIGN_OR_RETURN(options.guard, BrowserGuard::FromConfiguration(conf));
   return options;
 }
 

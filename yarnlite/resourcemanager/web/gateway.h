@@ -5,7 +5,7 @@
 // It also passes the forms of the file browser, whose tickets the NameNode checks.
 // - It gives nobody more than they have. It serves only connections from this machine, connects
 //   from the visitor's address, names no user, passes no cookie on and follows no redirect.
-// - BrowserGuard checks Host and Origin here, since the daemon sees neither.
+// - Host and Origin are checked here, since the daemon sees neither.
 // - Pages that jobs serve now share an origin with the files, so every response is sandboxed. Under
 //   the host APPLICATION.localhost there is no sandbox, and nothing but that application's page.
 //
@@ -30,8 +30,7 @@ struct GatewayOptions {
   std::string table_file;  // In the format of ParseDaemonTable. Empty: there is none.
   BrowserGuard guard;
 
-  static StatusOr<GatewayOptions> FromConfiguration(const Configuration& conf,
-                                                    const std::string& web_address);
+  static StatusOr<GatewayOptions> FromConfiguration(const Configuration& conf);
 };
 
 // Call this after all other routes and wrappers: it wraps them, and a standby relays too.

@@ -1,0 +1,20 @@
+// Keys of core-site.xml about which accounts of a machine may use a cluster without secure mode.
+//
+// A new key is declared here and entered in the list at the end (a test compares the two).
+#pragma once
+
+#include "common/config/config_key.h"
+
+namespace tusk::keys {
+
+inline constexpr BoolKey kClusterShared{
+    .name = "tusk.cluster.shared",
+    .fallback = false,
+    .doc =
+        "Whether the machine's other accounts may use an unsecured cluster, under any name, and so "
+        "run commands as its owner. Unset, it is true if fs.defaultFS is not on loopback, or if "
+        "the site files are those in /etc/tusk."};
+
+inline constexpr KeyRef kSharingKeys[] = {&kClusterShared};
+
+}  // namespace tusk::keys
