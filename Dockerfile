@@ -12,7 +12,7 @@ RUN python3 -m pip wheel --no-deps -w /wheel . && rm -r build
 
 FROM ${BASE}
 RUN apt-get update -qq \
-    && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends python3-venv procps socat tini tzdata \
+    && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends python3-venv procps tini tzdata \
     && rm -r /var/lib/apt/lists/*
 COPY --from=build /wheel /opt/wheel
 RUN python3 -m venv /opt/tusk \
@@ -21,6 +21,7 @@ RUN python3 -m venv /opt/tusk \
     && useradd --uid 1000 --create-home --home-dir /data --shell /bin/bash student \
     && useradd --uid 1001 --home-dir /data --shell /bin/bash tusk
 COPY packaging/container/start /usr/local/bin/start-tusk
+COPY packaging/container/token_proxy.py /usr/local/bin/
 
 # Kubernetes can tell only from a number that this is not root. The chart runs its daemons as `tusk`.
 USER 1000

@@ -3,7 +3,7 @@ name: tusk
 services:
   tusk:
     build: .
-    # Only this computer may connect: the cluster's pages have no login.
+    # Only this computer may connect, since the token that both ports ask for travels unencrypted.
     ports:
       - "127.0.0.1:8088:18088"
       - "127.0.0.1:8888:8888"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The Dockerfile's image, built and run by buildah over a bare Debian 13. From outside the container, the cluster's
-# files come through one port and the notebook wants its token. A second container finds the first one's data.
+# files come through one port and both ports want the token. A second container finds the first one's data.
 # TIMEOUT: 240 s
 . "$(dirname "$0")/../lib/cluster.sh"
 . "$(dirname "$0")/../lib/packages.sh"
@@ -18,7 +18,8 @@ ip -n "$network" address add $address dev lo
 install -d -o 1000 -g 1000 "$scratch/volume"
 
 run() { nsenter --net="/run/netns/$network" "${buildah[@]}" run --volume "$scratch/volume:/data" "$container" -- "$@"; }
-get() { nsenter --net="/run/netns/$network" curl --noproxy '*' -fsSL "http://$address:$1"; }
+get() { nsenter --net="/run/netns/$network" curl --noproxy '*' -fsSL "http://$address:$1" "${@:2}"; }
+token() { sed -n 's/^JupyterLab: .*token=//p' "$scratch/log"; }
 start_container() {
   container=$("${buildah[@]}" from --pull-never tusk)
   "${buildah[@]}" config --volume /data- "$container"  # buildah would prefer a volume of its own to ours.
@@ -36,7 +37,7 @@ start_container
 expect_failure get 8888/api/contents
 expect_contains "$failure" 403
 eventually 10 grep -q token= "$scratch/log"
-expect_contains "$(get "8888/api/contents?$(grep -m 1 -oE 'token=[0-9a-f]+' "$scratch/log")")" tables.ipynb
+expect_contains "$(get "8888/api/contents?token=$(token)")" tables.ipynb
 cell='spark.sql("SELECT sum(id) FROM range(10)").write.csv("sum")
 !hdfs dfs -mv sum/part-* result'
 run python3 -c 'import sys, nbformat
@@ -45,6 +46,9 @@ quietly run jupyter execute --kernel_name=tusk sum.ipynb
 stop_container
 
 start_container
-expect_equal "$(get '18088/daemon/namenode/webhdfs/v1/user/student/result?op=OPEN')" 45
+result='18088/daemon/namenode/webhdfs/v1/user/student/result?op=OPEN'
+expect_failure get "$result"
+expect_contains "$failure" 403
+expect_equal "$(get "$result" -H "Authorization: token $(token)")" 45
 expect_failure get 9870/
 stop_container
