@@ -2,6 +2,7 @@
 
 import contextlib
 import io
+import gc
 import itertools
 import os
 import subprocess
@@ -135,6 +136,18 @@ class Tables(InFolder):
             self.assertEqual(rows(table.agg(F.sum("id"))), [(sum(range(12_000)),)])
         bounds = [text.removeprefix("bytes=").split("-") for text in ranges if text]
         self.assertLess(sum(int(end) - int(start) for start, end in bounds), 6 << 20)
+
+    def test_an_older_frame_keeps_its_rows_when_its_folder_is_overwritten_from_itself(self):
+        numbers(4).write.parquet(self.root, partitionBy="k")
+        table = spark.read.parquet(self.root)
+        for _ in range(2):
+            table.where("id > 1").write.parquet(self.root, "overwrite", "k")
+        self.assertEqual(rows(spark.read.parquet(self.root)), [(2, 0), (3, 1)])
+        self.assertEqual(rows(table), rows(numbers(4)))
+        del table
+        gc.collect()
+        numbers(1).write.parquet(self.root, "overwrite", "k")
+        self.assertEqual([each.name for each in fs.children(self.root)], ["_SUCCESS", "k=0"])
 
     def test_a_managed_table_is_overwritten_renamed_and_dropped(self):
         numbers(4).write.partitionBy("k").option("partitionOverwriteMode", "dynamic").saveAsTable("t")
