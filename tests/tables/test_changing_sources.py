@@ -135,6 +135,16 @@ def test_refreshing_a_view_of_a_database_reaches_what_is_cached_from_it(spark, o
     assert ids(cached) == [11, 12]
 
 
+def test_older_frames_keep_their_rows_when_a_table_of_a_database_is_overwritten_from_itself(spark, outbox, name):
+    outbox.frame.createTempView(name)
+    old, new = outbox.frame.where("id < 2"), outbox.frame.where("id >= 2")
+    for _ in range(2):
+        new.write.jdbc(outbox.url, "OUTBOX", "overwrite")
+    assert (ids(old), ids(outbox.frame.where("id = 1")), outbox.frame.count()) == ([1], [1], 2)
+    spark.catalog.refreshTable(name)
+    assert ids(spark.table(name)) == ids(spark.read.jdbc(outbox.url, "outbox")) == [2]
+
+
 OVERWRITES = {
     "saveAsTable": lambda rows, name: rows.write.mode("overwrite").partitionBy("k").saveAsTable(name),
     "insertInto": lambda rows, name: rows.write.insertInto(name, overwrite=True),

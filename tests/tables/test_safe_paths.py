@@ -107,6 +107,10 @@ def test_what_would_leave_a_local_namesake_behind_is_refused(spark, dfs):
     expect_refusals(spark, "both", both_uris)
     with pytest.raises(Exception, match=both_uris):
         spark.readStream.format("rate").load().writeStream.start(format="noop", checkpointLocation="both")
+    with pytest.raises(Exception, match=both_uris):
+        spark.readStream.format("rate").load().writeStream.start("both", checkpointLocation="elsewhere")
+    with pytest.raises(Exception, match=both_uris):
+        spark.range(1).write.csv("both", "append")
     other = spark.newSession()
     other.conf.set("spark.sql.warehouse.dir", "both")
     other.range(1).write.csv("needs-no-catalog", "overwrite")

@@ -4,7 +4,11 @@ from __future__ import annotations
 
 import contextlib
 import copy
+import gc
 import math
+import re
+import threading
+import weakref
 from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import Any
@@ -18,7 +22,7 @@ from tusk._jdbc.connection import Connection
 from tusk._jdbc.database import Database
 from tusk._jdbc.pushdown import Pushdown
 from tusk._jdbc.read_ahead import Batches, read_ahead
-from tusk._jdbc.schemas import Column, Relation
+from tusk._jdbc.schemas import Column, Relation, Table
 from tusk._jdbc.type_options import requested_columns
 from tusk._tables.connectors import PartitionedSource, PartitionReader
 from tusk._tables.formats.arrow_format import read_batches
@@ -26,10 +30,12 @@ from tusk._tables.formats.columns import arrow_schema
 from tusk._tables.formats.options import Options, bad_option
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan.expressions import Expr
-from tusk._tables.plan.nodes import Scan, ScanTask
+from tusk._tables.plan.nodes import Node, Scan, ScanTask, all_nodes
 
 _VALUE_BYTES = 12  # A guess.
 _NO_COLUMN = Column("nothing", D.INT, "1")
+_lock = threading.Lock()
+_sources: weakref.WeakSet[JdbcSource] = weakref.WeakSet()  # Of all sessions.
 
 
 def _relation(options: Options) -> Relation:
@@ -68,6 +74,19 @@ def _read_uploaded(folder: str, partition: int) -> Iterator[pa.RecordBatch]:
     return read_batches(f"{folder}/{partition}")
 
 
+def _read_kept(folder: str, places: Sequence[int], partition: int) -> Iterator[pa.RecordBatch]:
+    return (batch.select(places or [0]) for batch in _read_uploaded(folder, partition))
+
+
+def _store(read: PartitionReader, partitions: int, columns: Sequence[Column], folder: str) -> None:
+    schema = arrow_schema(T.StructType([column.field for column in columns]))
+    file_systems.make_folders(folder)
+    for partition in range(partitions):
+        with file_systems.create(f"{folder}/{partition}") as file, pa.ipc.new_stream(file, schema) as writer:
+            for batch in read(partition):
+                writer.write_batch(batch)
+
+
 class JdbcSource(PartitionedSource):
     has_size = False
     may_filter = True
@@ -90,6 +109,22 @@ class JdbcSource(PartitionedSource):
         self.schema = T.StructType([column.field for column in self._columns])
         quoted = self._dialect.quoted
         self._conditions = predicates or ranges.conditions(self.schema, database, settings, quoted) or ["1=1"]
+        self.kept = ""  # The scratch folder with its rows, once its table has been overwritten from itself.
+        with _lock:
+            _sources.add(self)
+
+    def reads(self, database: Database, table: Table) -> bool:
+        is_named = re.search(rf"(?<!\w){re.escape(table.bare_name)}(?!\w)", self._relation.text, re.IGNORECASE)
+        return repr(database) == repr(self._database) and bool(is_named) and not self._session.context._link.ended
+
+    def copy_rows(self) -> str:
+        """Returns a value for `kept`."""
+        folder = self._session.scratch.new_folder(self)
+        _store(self._reader(self._columns, []), self.partitions(), self._columns, folder)
+        return folder
+
+    def thaw(self) -> None:
+        self.kept = ""
 
     def describe(self) -> str:
         return f"Scan JDBCRelation({' '.join(self._relation.text.split())}) [numPartitions={self.partitions()}]"
@@ -107,9 +142,12 @@ class JdbcSource(PartitionedSource):
         return [self._columns[at] for at in places] or [_NO_COLUMN]
 
     def reader(self, scan: Scan, places: Sequence[int], filters: Sequence[Expr]) -> PartitionReader:
-        columns = self.columns_at(places)
+        if self.kept:
+            return partial(_read_kept, self.kept, places)
+        return self._reader(self.columns_at(places), self._pushed(scan, filters))
+
+    def _reader(self, columns: Sequence[Column], pushed: Sequence[str]) -> PartitionReader:
         items = ", ".join(column.selection.format(self._dialect.quoted(column.name)) for column in columns)
-        pushed = self._pushed(scan, filters)
         queries = [self._relation.select(items, " AND ".join([*pushed, f"({own}\n)"])) for own in self._conditions]
         return partial(_read, self._database, queries, columns)
 
@@ -124,10 +162,12 @@ class JdbcSource(PartitionedSource):
     def filtered(self, scan: Scan, condition: Expr) -> JdbcSource | None:
         pushdown = self._pushdown(scan)
         decision = pushdown.decision(condition)
-        if not decision or pushdown.may_be_refused and self._is_refused(decision):
+        if self.kept or not decision or pushdown.may_be_refused and self._is_refused(decision):
             return None
         source = copy.copy(self)
         source._conditions = [f"{decision} AND ({own}\n)" for own in self._conditions]
+        with _lock:
+            _sources.add(source)
         return source
 
     def _is_refused(self, condition: str) -> bool:
@@ -138,7 +178,7 @@ class JdbcSource(PartitionedSource):
         return self._refused[condition]
 
     def tasks(self, scan: Scan, needed: frozenset[int], filters: Sequence[Expr], query: Any) -> list[ScanTask]:
-        if self._database.host or not query.on_workers:
+        if self._database.host or self.kept or not query.on_workers:
             return super().tasks(scan, needed, filters, query)
         uploaded = _Uploaded(self, self._session.scratch)
         query.needed.append(uploaded)
@@ -160,10 +200,20 @@ class _Uploaded(PartitionedSource):
 
     def reader(self, scan: Scan, places: Sequence[int], filters: Sequence[Expr]) -> PartitionReader:
         read = self._source.reader(scan, places, filters)
-        schema = arrow_schema(T.StructType([column.field for column in self._source.columns_at(places)]))
-        file_systems.make_folders(self._folder)
-        for partition in range(self.partitions()):
-            with file_systems.create(f"{self._folder}/{partition}") as file, pa.ipc.new_stream(file, schema) as writer:
-                for batch in read(partition):
-                    writer.write_batch(batch)
+        _store(read, self.partitions(), self._source.columns_at(places), self._folder)
         return partial(_read_uploaded, self._folder)
+
+
+@contextlib.contextmanager
+def keeping_older_rows(root: Node, database: Database, table: Table) -> Iterator[None]:
+    """Surrounds an overwrite. If its rows, those of `root`, come from the table, older DataFrames keep theirs."""
+    inputs = [node.source for node in all_nodes(root) if isinstance(node, Scan)]
+    copies = {}
+    if any(isinstance(source, JdbcSource) and source.reads(database, table) for source in inputs):
+        gc.collect()  # Plans have cycles, and one that nothing can reach needs no copy.
+        with _lock:
+            older = [source for source in _sources if not source.kept and source.reads(database, table)]
+        copies = {source: source.copy_rows() for source in older}
+    yield
+    for source, folder in copies.items():
+        source.kept = folder

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from typing import Any
@@ -13,6 +14,7 @@ from tusk._client.errors import analysis_error, quoted
 from tusk._jdbc import pool
 from tusk._jdbc.connection import Connection, TableExists
 from tusk._jdbc.database import Database
+from tusk._jdbc.reading import keeping_older_rows
 from tusk._jdbc.schemas import Rows, Table
 from tusk._jdbc.spooling import spooled
 from tusk._jdbc.type_options import option_types
@@ -33,7 +35,8 @@ def save(session: Any, frame: Frame, database: Database, mode: str) -> None:
         connection.report_parameters()
         if not planned(connection):
             return
-    with spooled(session, frame) as chunks, pool.connected(database) as connection:
+    keeping = keeping_older_rows(frame.node, database, table) if mode == "overwrite" else contextlib.nullcontext()
+    with spooled(session, frame) as chunks, keeping, pool.connected(database) as connection:
         for is_last_try in (False, True):
             try:
                 if write := planned(connection):

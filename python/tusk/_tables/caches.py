@@ -199,8 +199,10 @@ class Caches:
 
     def refresh_inputs(self, frame: Frame) -> None:
         """Lists a view's files again. What is cached from them, or from the view, is computed again."""
+        for node in nodes.all_nodes(frame.node):
+            if isinstance(node, nodes.Scan):
+                node.source.thaw()
         for source in files_in(frame.node):
-            source.thaw()
             for uri in source.uris:
                 self.refresh(uri)
         for cache in _all_caches():

@@ -55,7 +55,7 @@ class _Writer:
     def _output_uri(self) -> str:
         if self._mode == "overwrite":
             return self._session.unambiguous_uri("The output", self._path)
-        return self._session.uri(self._path)
+        return self._session.appended_uri(self._path) if self._mode == "append" else self._session.uri(self._path)
 
     def _insert_into(self, parts: tuple[str, ...]) -> None:
         table = self._catalog.table(parts, "INSERT")

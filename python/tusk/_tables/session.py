@@ -146,6 +146,13 @@ class Session:
             raise analysis_error("AMBIGUOUS_PATH", problem)
         return self.uri(path)
 
+    def appended_uri(self, path: str) -> str:
+        """As `uri`. New rows must not begin a second folder while the earlier ones are in a local namesake."""
+        uri = self.uri(path)
+        if self._local_namesake("The output", path) and not writes.exists(uri):
+            return self.unambiguous_uri("The output", path)
+        return uri
+
     def table(self, parts: tuple[str, ...]) -> Frame:
         return self.catalog.frame(parts, draws_anew=True)
 

@@ -39,7 +39,7 @@ class FileSink(Sink):
         if destination.table:
             self._uri = self._use_table(destination)
         else:
-            self._uri = session.uri(required_path(destination.options))
+            self._uri = session.appended_uri(required_path(destination.options))
             self._options = s3_access.take_options([self._uri], destination.options)
         output = self._file_output(no_rows)
         ephemeral.check_lasts(self._uri)

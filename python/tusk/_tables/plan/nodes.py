@@ -126,6 +126,9 @@ class Source:
     def prepare(self, session: Any) -> None:
         """Is called before each query that reads it."""
 
+    def thaw(self) -> None:
+        """Makes it forget the rows that it has kept through an overwrite."""
+
     def may_have_changed(self) -> bool:
         """Whether Spark reads it again for each action of an RDD, as it does a database but not a list of files."""
         return False
