@@ -127,8 +127,7 @@ DaemonSpec JournalNode(const ClusterOptions& options, int number) {
                     "dfs.journalnode.rpc-address=" + HostPort{kMasterAddress, port}.ToString(),
                     "-D", "dfs.journalnode.edits.dir=" + FileUri(folder), "-D",
                     "dfs.journalnode.http-address=" + HostPort{kMasterAddress, http}.ToString()},
-      .folder = folder,
-      .newer_arguments = 2};
+      .folder = folder};
 }
 
 DaemonSpec ResourceManager(const ClusterOptions& options, const ResourceManagerServices& services) {

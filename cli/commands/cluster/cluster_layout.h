@@ -115,8 +115,6 @@ struct DaemonSpec {
   std::vector<Port> ports;
   std::vector<std::string> arguments;  // after --config DIR/conf
   std::string folder;                  // for what it keeps; empty: it keeps nothing
-  // A daemon that an earlier version has started lacks so many arguments at the end.
-  size_t newer_arguments = 0;
   // The cluster starts without it if its port is taken: somebody may have started it by hand.
   bool optional = false;
 

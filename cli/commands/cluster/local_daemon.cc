@@ -146,11 +146,7 @@ std::optional<ProcessInfo> LocalDaemon::Running() const {
   int pid = 0;
   if (!(in >> pid) || pid <= 1) return std::nullopt;
   std::string wanted;  // as the kernel shows it: each argument with a zero behind it
-  std::string earlier;
-  for (size_t i = 0; i < arguments_.size(); ++i) {
-    wanted.append(arguments_[i]).push_back('\0');
-    if (i + spec_.newer_arguments < arguments_.size()) earlier = wanted;
-  }
+  for (const std::string& argument : arguments_) wanted.append(argument).push_back('\0');
   std::string command;
   const std::optional<ProcessInfo> process = FindWithCommandLine(pid, &command);
   if (!process.has_value()) return std::nullopt;
@@ -162,7 +158,7 @@ std::optional<ProcessInfo> LocalDaemon::Running() const {
   const std::string given = command.substr(program_end + 1);
   if (of_site_files_ && given.starts_with(arguments_[0] + '\0' + arguments_[1] + '\0'))
     return process;
-  return given == wanted || given == earlier ? process : std::nullopt;
+  return given == wanted ? process : std::nullopt;
 }
 
 bool LocalDaemon::WasStarted() const {
