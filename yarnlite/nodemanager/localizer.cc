@@ -11,6 +11,7 @@
 #include "common/base/hex.h"
 #include "common/base/log.h"
 #include "common/base/text.h"
+#include "common/net/owner_only.h"
 #include "yarnlite/nodemanager/local_dirs.h"
 
 namespace tusk::yarnlite {
@@ -314,7 +315,8 @@ Status Localizer::FetchInto(Entry* entry, const Requester& requester,
   ASSIGN_OR_RETURN(entry->directory, MakeInOneOf(dirs, entry->below.substr(1)));
   entry->path = entry->directory + "/" + entry->name;
   // No job gets in while the files still have the modes that an archive gave them.
-  if (job_user_.is_separate() && ::chmod(entry->directory.c_str(), 0700) != 0) {
+  const bool is_closed = job_user_.is_separate() || AdmitsOnlyOwner();
+  if (is_closed && ::chmod(entry->directory.c_str(), 0700) != 0) {
     return ErrnoError("chmod " + entry->directory, errno);
   }
   RETURN_IF_ERROR(source_->Fetch(resource.uri, requester, entry->path));
