@@ -50,6 +50,11 @@ def test_the_authority_vouches_only_for_the_namespace_private_addresses_and_the_
     assert not any(ipaddress.ip_network(entry).is_global for entry in entries if "/" in entry)
 
 
+def test_a_browser_may_call_the_pages_by_the_names_of_their_service():
+    names = site_keys(rendered())["tusk.http.allowed-hosts"].split(",")
+    assert [name.partition("-pages")[2].count(".") for name in names] == [2, 4, 1, 0]
+
+
 def test_each_container_is_restricted_and_has_limits():
     manifests = rendered("--set", "highAvailability=true")
     containers = manifests.count('image: "tusk:latest"')

@@ -12,6 +12,10 @@ dfs.client.block.write.replace-datanode-on-failure.best-effort: true
 # `kubectl port-forward` connects to loopback.
 dfs.namenode.http-bind-host: 0.0.0.0
 yarn.resourcemanager.bind-host: 0.0.0.0
+{{- $pages := printf "%s-pages.%s" .Release.Name .Release.Namespace }}
+# A browser may call the pages by the names of their Service. No certificate can have the short ones.
+tusk.http.allowed-hosts: {{ $pages }}.svc,{{ $pages }}.svc.{{ .Values.clusterDomain }}
+{{- if ne .Values.security "encrypted" }},{{ $pages }},{{ .Release.Name }}-pages{{ end }}
 yarn.resourcemanager.connect.retry-interval.ms: 500
 # A session must outlast the minutes for which its node or the master's may be cut off.
 tusk.resourcemanager.session-expiry: 5m
