@@ -68,19 +68,14 @@ class TestLocalMasters:
         masters.choose(conf)
         assert conf.get("spark.master") == "local[6]"
 
-    def test_a_named_default_file_system_is_reported(self, listener, capsys):
-        SparkContext(MASTER, conf=SparkConf().set("spark.hadoop.fs.defaultFS", f"hdfs://{listener}")).stop()
-        assert f"fs.defaultFS=hdfs://{listener} is ignored" in capsys.readouterr().err
-
-    def test_that_of_a_site_file_is_reported_when_a_path_lacks_a_scheme(self, listener, capsys, tmp_path, monkeypatch):
+    def test_a_default_file_system_is_not_contacted_before_a_path_needs_it(self, listener, tmp_path, monkeypatch):
         setting = f"<property><name>fs.defaultFS</name><value>hdfs://{listener}</value></property>"
         (tmp_path / "core-site.xml").write_text(f"<configuration>{setting}</configuration>")
         monkeypatch.setenv("HADOOP_CONF_DIR", str(tmp_path))
         with SparkContext(MASTER) as sc:
-            sc.textFile(f"file://{tmp_path}/core-site.xml")
-            assert not capsys.readouterr().err
-            sc.textFile("first"), sc.textFile("/second")
-        assert capsys.readouterr().err.count("is ignored") == 1
+            assert sc.textFile(f"file://{tmp_path}/core-site.xml").count() == 1
+            sc.setCheckpointDir("/second")
+            assert sc.getCheckpointDir().startswith(f"hdfs://{listener}/second/")
 
 
 def test_lists_of_files_as_spark_takes_them(scratch):

@@ -69,7 +69,7 @@ LOAD DATA LOCAL INPATH 'emp.csv' INTO TABLE parts PARTITION (dept = 'x');
 ALTER TABLE parts CHANGE id n int;
 --> FAILED: Changing a column of a table that has parquet files is not supported...
 INSERT OVERWRITE LOCAL DIRECTORY '.' SELECT 1;
---> FAILED: Emptying ... would delete all of the working folder ... Name another folder.
+--> FAILED: ...holds the catalog of all tables...
 CREATE EXTERNAL TABLE logs (line string) PARTITIONED BY (y int) LOCATION '${system:user.dir}/logs';
 !mkdir logs/2020 && cp access.log logs/2020;
 ALTER TABLE logs ADD PARTITION (y = 2020) LOCATION '2020' PARTITION (y = 2021) LOCATION '${system:user.dir}/out';
