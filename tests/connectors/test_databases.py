@@ -143,6 +143,16 @@ class MySqlTest(ServerCases, unittest.TestCase):
         self.write(spark.createDataFrame([("\\'\0",)]), url=url)
         self.assertEqual(rows_of(self.read(url=url)), [("\\'\0",)])
 
+    def test_the_servers_key_is_not_fetched_if_that_is_forbidden(self):
+        if not self.server.HAS_TLS:
+            self.skipTest("MariaDB's logins need no key")
+        self.sql("CREATE USER wary IDENTIFIED BY 'secret'; GRANT ALL ON shop.* TO wary")
+        options = {"user": "wary", "password": "secret", "allowPublicKeyRetrieval": False}
+        with self.fails("needs TLS"):
+            self.write(spark.range(1), sslMode="DISABLED", **options)
+        self.write(spark.range(1), sslMode="REQUIRED", **options)
+        self.assertEqual(self.ids(), [0])
+
     def test_truncate_fails_for_a_referring_table_that_the_user_cannot_see(self):
         self.sql("CREATE TABLE t (id bigint PRIMARY KEY); INSERT INTO t VALUES (1); CREATE DATABASE hidden")
         self.addCleanup(self.sql, "DROP DATABASE hidden")

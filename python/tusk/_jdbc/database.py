@@ -28,7 +28,7 @@ _SEMICOLON_PARAMETERS = re.compile(r"([\w ]+=[^;./]*(;|$))*")
 REDSHIFT_HOST = re.compile(r"\.redshift(-serverless)?\.amazonaws\.com")
 _MYSQL_FLAGS = """
     usessl requiressl verifyservercertificate trustservercertificate preserveinstants forceconnectiontimezonetosession
-    tinyint1isbit yearisdatetype allowmultiqueries createdatabaseifnotexist
+    tinyint1isbit yearisdatetype allowmultiqueries createdatabaseifnotexist allowpublickeyretrieval
 """.split()
 _MYSQL_BOOLEANS = {"yes": "true", "1": "true", "": "true", "no": "false", "0": "false"}
 

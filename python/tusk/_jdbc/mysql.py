@@ -41,6 +41,19 @@ class _StreamingCursor(pymysql.cursors.SSCursor):
             self._result.unbuffered_active = False
 
 
+class _DriverWithoutServerKey(pymysql.Connection):
+    """PyMySQL looks at this key only when it must encrypt a password without TLS, and would ask the server for it."""
+
+    @property
+    def server_public_key(self) -> bytes:
+        text = "The login needs TLS, since allowPublicKeyRetrieval is false. Set sslMode=REQUIRED."
+        raise pymysql.OperationalError(CR.CR_AUTH_PLUGIN_ERR, text)
+
+    @server_public_key.setter
+    def server_public_key(self, key: bytes | None) -> None:
+        """PyMySQL's constructor assigns None."""
+
+
 class MySqlConnection(Connection):
     TYPE_NAMES = STANDARD_NAMES | {D.FLOAT: "FLOAT", D.STRING: "LONGTEXT", D.TIMESTAMP_NTZ: "DATETIME"}
     QUOTE = "`"
@@ -87,8 +100,10 @@ class MySqlConnection(Connection):
 
     def _log_in(self) -> pymysql.Connection:
         login = mysql_login.arguments(self.database, self.login_seconds)
+        may_fetch_key = self.database.options.flag("allowPublicKeyRetrieval", True)
+        connect = pymysql.Connection if may_fetch_key else _DriverWithoutServerKey
         # Without decoders every value stays bytes, which Arrow parses faster.
-        driver = pymysql.connect(
+        driver = connect(
             **login, autocommit=True, use_unicode=False, conv=pymysql.converters.encoders, defer_connect=True
         )
         if driver.ssl:

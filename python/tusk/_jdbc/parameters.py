@@ -28,7 +28,7 @@ _OF_MYSQL = _names("""
     password sslMode useSSL requireSSL verifyServerCertificate trustServerCertificate serverSslCert tlsVersions
     enabledTLSProtocols enabledSslProtocols enabledSslProtocolSuites serverTimezone connectionTimeZone preserveInstants
     forceConnectionTimeZoneToSession zeroDateTimeBehavior tinyInt1isBit yearIsDateType sessionVariables initSql
-    allowMultiQueries createDatabaseIfNotExist
+    allowMultiQueries createDatabaseIfNotExist allowPublicKeyRetrieval
 """)
 _HONOURED = {
     "postgresql": _OF_POSTGRES,
@@ -81,7 +81,6 @@ _HARMLESS = _names("""
 """)
 # Tusk behaves as Java's drivers do with these values.
 _HARMLESS_VALUES = {
-    "allowpublickeyretrieval": ("true",),
     "jdbccomplianttruncation": ("true",),
     "sslnegotiation": ("postgres",),
     "synchronous": ("off", "normal", "full", "0", "1", "2"),
