@@ -56,6 +56,7 @@ def test_a_key_is_refused_only_by_what_it_would_change(spark, name, value, query
 
 
 def test_every_key_of_spark_is_accepted_with_its_default_and_every_legacy_one_is_known(spark):
+    """spark_keys.json has the defaults that Spark 4.3 reports."""
     defaults = json.loads(Path(__file__).with_name("spark_keys.json").read_text())
     legacy = {key for key in defaults if key.startswith("spark.sql.legacy.")}
     assert legacy <= unsupported_settings.KNOWN_LEGACY
@@ -221,7 +222,7 @@ def test_hive_site_names_the_warehouse_and_the_metastore(spark, tmp_path, monkey
         other.sql("CREATE TABLE sited (a int)")
     other.conf.set("spark.sql.catalogImplementation", "in-memory")
     other.sql("CREATE TABLE sited (a int)")
-    assert list((tmp_path / "w").glob("*/sited"))
+    assert list((tmp_path / "w").rglob("sited"))
 
 
 def test_options_of_read_table_add_to_the_tables(spark):

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import datetime as dt
 import os
-import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -54,5 +53,4 @@ def _database(session: Any, options: Mapping[str, str]) -> Database:
 
 def _default_zone(session: Any) -> dt.tzinfo:
     """Java's drivers use the zone of the JVM, and not that of Spark's session."""
-    named = re.search(r"-Duser\.timezone=(\S+)", session.context._conf.get("spark.driver.extraJavaOptions", ""))
-    return time_zone(named[1] if named else str(default_of("spark.sql.session.timeZone")))
+    return time_zone(str(default_of("spark.sql.session.timeZone", session.conf._values)))

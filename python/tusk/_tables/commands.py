@@ -15,11 +15,11 @@ from tusk._tables.catalog import saving
 from tusk._tables.catalog.assignments import Assignment
 from tusk._tables.catalog.store import as_statement_failure
 from tusk._tables.files import writes
+from tusk._tables.formats.base import ENCRYPTING
 from tusk._tables.plan import data_types as D
 from tusk._tables.relations import RelationPlanner
 from tusk._tables.session import Session
 from tusk._tables.syntax.query_parser import parse_name
-from tusk._tables.unsupported_settings import ENCRYPTING
 
 _MODES = {0: "error", 1: "append", 2: "overwrite", 3: "error", 4: "ignore"}
 

@@ -196,7 +196,9 @@ class Executor:
     ) -> Generator[pa.RecordBatch, None, None]:
         """Gives at least one batch, and holds only few at a time. A `quiet` query is small, and is not on the page."""
 
-        def attempt(plan: _Plan, target: Target, query: Job, translations: list[Translation]) -> Iterator[pa.RecordBatch]:
+        def attempt(
+            plan: _Plan, target: Target, query: Job, translations: list[Translation]
+        ) -> Iterator[pa.RecordBatch]:
             if target.in_stages:
                 batches = self._planner(plan, target, query, translations).batches(plan.root, columns)
             else:

@@ -11,7 +11,6 @@ from tusk._installation import configuration_folder
 from tusk.conf import SparkConf
 
 WAREHOUSE = "hive.metastore.warehouse.dir"
-RECURSIVE_KEYS = ("mapreduce.input.fileinputformat.input.dir.recursive", "mapred.input.dir.recursive")
 
 
 def _folder_of(product: str) -> str:

@@ -48,7 +48,9 @@ class RelationPlanner:
         self, session: Session, references: Mapping[int, Any] | None = None, outer: OuterScope | None = None
     ) -> None:
         self._session, self._references, self._outer = session, dict(references or {}), outer
-        self.syntax = ClientExpressions(session.frames.get, self._references.__getitem__, session.settings.require_for_sql)
+        self.syntax = ClientExpressions(
+            session.frames.get, self._references.__getitem__, session.settings.require_for_sql
+        )
         self._resolver = Resolver(Scope(session, None, outer=outer), self._plan_subquery)
 
     def _plan_subquery(self, query: Any, outer: OuterScope) -> Frame:

@@ -58,7 +58,6 @@ DEFAULTS = {
         "orderByOrdinal": "true",
         "pivotMaxValues": "10000",
         "pyspark.plotting.max_rows": "1000",
-        "readSideCharPadding": "true",
         "repl.eagerEval.enabled": "false",
         "repl.eagerEval.maxNumRows": "20",
         "repl.eagerEval.truncate": "20",
@@ -123,7 +122,7 @@ def values_in_force(of_session: dict[str, str]) -> dict[str, str]:
     return snapshot if original is of_session else of_session
 
 
-def default_of(key: str, values: Mapping[str, str] = MappingProxyType({})) -> str | None:
+def default_of(key: str, values: Mapping[str, str]) -> str | None:
     """`values` are the keys that the program has set."""
     if key == ZONE_KEY:
         return system_properties.zone_of_driver(values) or time_zones.machine_zone_name()
@@ -183,7 +182,9 @@ class Settings(Mapping[str, str]):
         values = self._values
         if key in values:
             return values[key]
-        return key == ZONE_KEY and system_properties.zone_of_driver(values) or self._defaults[key]
+        if key == ZONE_KEY and (zone := system_properties.zone_of_driver(values)):
+            return zone
+        return self._defaults[key]
 
     def __iter__(self) -> Iterator[str]:
         return iter({**self._defaults, **{key: "" for key in list(self._values) if key.startswith("spark.sql.")}})

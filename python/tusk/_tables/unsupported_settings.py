@@ -43,7 +43,7 @@ _OF_SPARK = {
     "legacy.castComplexTypesToString.enabled": Rule("false", "casts of nested values to strings"),
     "legacy.charVarcharAsString": Rule("false", "tables with CHAR, tables with VARCHAR"),
     "legacy.createEmptyCollectionUsingStringType": Rule("false", "array() of nothing, map() of nothing"),
-    "legacy.decimal.retainFractionDigitsOnTruncate": Rule("false", "decimals of 38 digits"),
+    "legacy.decimal.retainFractionDigitsOnTruncate": Rule("false", "decimals of different types"),
     "legacy.disableMapKeyNormalization": Rule("false", "maps with floating-point keys"),
     "legacy.execution.pandas.groupedMap.assignColumnsByName": Rule("true", "cogroups"),
     "legacy.followThreeValuedLogicInArrayExists": Rule("true", "exists()"),
@@ -73,6 +73,7 @@ _OF_SPARK = {
     "parquet.writeLegacyFormat": Rule("false", _files("writing parquet", "array decimal map")),
     "preserveCharVarcharTypeInfo": Rule("false", "tables with CHAR, tables with VARCHAR"),
     "pyspark.toJSON.returnDataFrame": Rule("false", "toJSON"),
+    "readSideCharPadding": Rule("true", "external or Hive tables with CHAR"),
     "restrictedMode.enabled": Rule("false", "TRANSFORM"),
     "selfJoinAutoResolveAmbiguity": Rule("true", "comparisons of a column with itself"),
     "sources.disabledJdbcConnProviderList": Rule("", "jdbc"),
@@ -105,7 +106,6 @@ OF_HADOOP = {
     "parquet.encryption.footer.key": Rule("", "writing parquet"),
     "parquet.encryption.uniform.key": Rule("", "writing parquet"),
 }
-ENCRYPTING = ("orc.encrypt", "orc.mask", "parquet.crypto.", "parquet.encryption.")  # How such options begin.
 RULES = {**{f"spark.sql.{name}": rule for name, rule in _OF_SPARK.items()}, **OF_HADOOP}
 
 _PARTITION = r"\bPARTITION\s*\(", "PARTITION (...)"

@@ -7,6 +7,8 @@ from collections.abc import Sequence
 
 from pyspark.sql import types as T
 
+from pyspark.sql.types import DecimalType
+
 from tusk._client.errors import analysis_error, quoted, refusal
 from tusk._tables.analysis import chosen_partitions, decorrelation
 from tusk._tables.analysis.columns import Columns, columns_of, row_number, with_total_order
@@ -205,6 +207,8 @@ def union(resolver: Resolver, frames: Sequence[Frame]) -> Frame:
         )
     outputs = []
     for at, group in enumerate(zip(*(frame.columns for frame in frames))):
+        if len({column.type for column in group if isinstance(column.type, DecimalType)}) > 1:
+            resolver.settings.require("decimals of different types")
         if (kind := D.widest((column.type for column in group), resolver.session.settings.ansi)) is None:
             kinds = " and ".join(D.sql_name(column.type) for column in group)
             raise analysis_error("INCOMPATIBLE_COLUMN_TYPE", f"Column {at + 1} of the inputs has the types {kinds}.")

@@ -53,7 +53,8 @@ def sort_keys(resolver: Resolver, order: Sequence[tree.SortOrder], outputs: Sequ
         if isinstance(item, tree.Name) and item.parts[0].upper() == "ALL" and not resolver.scope.has(item):
             exprs = outputs
         else:
-            exprs = [resolver.settings.is_on("orderByOrdinal") and _by_position(item, outputs) or _output_or_input(resolver, item)]
+            output = _by_position(item, outputs) if resolver.settings.is_on("orderByOrdinal") else None
+            exprs = [output or _output_or_input(resolver, item)]
         keys += [SortKey(expr, key.ascending, key.nulls_first) for expr in exprs]
     return keys
 
@@ -145,8 +146,9 @@ class SelectPlanner:
             if self._resolver.scope.has(tree.name("all")):
                 return [self._resolver.resolve(tree.name("all"))]
             return [expr for expr in self._exprs if not has_aggregate(expr)]
-        has_positions = self._resolver.settings.is_on("groupByOrdinal")
-        return [has_positions and _by_position(key, self._exprs) or self._group_key(key) for key in self._grouping.keys]
+        if not self._resolver.settings.is_on("groupByOrdinal"):
+            return [self._group_key(key) for key in self._grouping.keys]
+        return [_by_position(key, self._exprs) or self._group_key(key) for key in self._grouping.keys]
 
     def _group_key(self, key: Syntax) -> Expr:
         """Two plans of one subquery are not equal, so a key that the select has too is resolved only once."""

@@ -30,6 +30,7 @@ class Assignment:
     by_name: bool = False
     fields_by_name: bool = False  # Those of structs.
     drops_others: bool = False
+    policy: str = "ANSI"  # LEGACY makes any cast, and STRICT only those that lose nothing.
 
     def rows(self, frame: Frame, schema: T.StructType, fixed: Values) -> Frame:
         fold = self.resolver.settings.fold
@@ -63,12 +64,15 @@ class Assignment:
         if isinstance(kind, D.NESTED) and type(value.type) is type(kind):
             return self.resolver.cast(self._nested(value, kind, name), plain)
         is_related = any(isinstance(value.type, each) and isinstance(kind, each) for each in _FAMILIES)
-        if not is_related and plain != D.STRING:
+        if self.policy == "STRICT":
+            is_related = is_related and D.wider(value.type, kind, True) == kind
+        if not is_related and plain != D.STRING and self.policy != "LEGACY":
             kinds = f'"{D.sql_name(value.type)}" to "{D.sql_name(kind)}"'
             raise _incompatible("CANNOT_SAFELY_CAST", f"Cannot safely cast {quoted(name)} {kinds}.")
         if has_lengths:
             return self._fitted(self.resolver.cast(value, D.STRING), kind)
-        if isinstance(kind, (T.IntegralType, T.DecimalType)) and not self.resolver.settings.ansi:
+        needs_check = self.policy != "LEGACY" and not self.resolver.settings.ansi
+        if isinstance(kind, (T.IntegralType, T.DecimalType)) and needs_check:
             return self._without_overflow(value, kind, name)
         return self.resolver.cast(value, kind)
 

@@ -16,6 +16,7 @@ from tusk._tables.catalog import partitions, saving
 from tusk._tables.catalog.catalog import GLOBAL, View, with_first_columns
 from tusk._tables.catalog.clauses import ClauseParser
 from tusk._tables.catalog.store import Database, Table
+from tusk._tables.formats.base import ENCRYPTING
 
 DELIMITERS = {
     "FIELDS TERMINATED BY": "field.delim",
@@ -25,6 +26,10 @@ DELIMITERS = {
     "LINES TERMINATED BY": "line.delim",
     "NULL DEFINED AS": "serialization.null.format",
 }
+_OF_HIVE_TEXT = (  # The format obeys or refuses these properties.
+    "hive.lazysimple.extended_boolean_literal serialization.encoding serialization.escape.crlf serialization.format "
+    "serialization.last.column.takes.rest skip.header.line.count textinputformat.record.delimiter timestamp.formats"
+).split()
 _FORMAT_CLAUSES = ("USING", "OPTIONS", "ROW FORMAT DELIMITED", "ROW FORMAT SERDE", "STORED AS", "STORED BY")
 TABLE_CLAUSES = (
     *_FORMAT_CLAUSES,
@@ -128,9 +133,14 @@ class Definitions(ClauseParser):
     def _table_clauses(self, table: Table, allowed: Sequence[str]) -> None:
         while word := self.accept(*allowed):
             self._table_clause(table, word)
+        if not table.format and self.session.settings.is_on("legacy.createHiveTableByDefault"):
+            table.format = "hive-text"
+            table.is_hive = True
         table.format = table.format or self.catalog.format_of(None)
+        if encrypting := sorted(key for key in table.properties if key.lower().startswith(ENCRYPTING)):
+            raise refusal(f"The property {encrypting[0]}")
         if table.format == "hive-text":
-            keys = ("skip.header.line.count", *DELIMITERS.values())
+            keys = (*_OF_HIVE_TEXT, *DELIMITERS.values())
             table.options.update({key: value for key, value in table.properties.items() if key in keys})
             if table.options.pop("line.delim", "\n") != "\n":
                 raise analysis_error("", "LINES TERMINATED BY only supports newline '\\n' right now.")

@@ -30,6 +30,7 @@ def check_is_ours(settings: Settings, namespace: tuple[str, ...]) -> None:
         if value and not is_embedded:
             text = (
                 f"{key} names a Hive metastore, which Tusk cannot use. To keep tables in Tusk's own warehouse instead, "
-                "remove the key from the settings or from hive-site.xml, or set spark.sql.catalogImplementation=in-memory."
+                "remove the key from the settings or from hive-site.xml, "
+                "or set spark.sql.catalogImplementation=in-memory."
             )
             raise analysis_error("", text)

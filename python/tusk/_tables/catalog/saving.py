@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import re
 from functools import partial
@@ -16,12 +17,13 @@ from tusk._fs.commits import Change
 from tusk._fs.deletions import Deletion
 from tusk._fs.partition_names import Values, folders_above, path_of
 from tusk._tables.analysis.frames import Frame
-from tusk._tables.catalog import linked_partitions, managed_folders
+from tusk._tables.catalog import linked_partitions, managed_folders, not_null, table_settings
 from tusk._tables.catalog.assignments import Assignment
 from tusk._tables.catalog.catalog import Catalog, already_exists
 from tusk._tables.catalog.store import Table
 from tusk._tables.files import kept_files, listing
 from tusk._tables.plan.data_types import DECLARED_TYPE, STRING
+from tusk._tables.settings import ANSI_KEY
 
 
 def _holds_files(folder: str) -> bool:
@@ -44,6 +46,7 @@ def _is_no_output(path: str) -> bool:
 
 
 def _write(catalog: Catalog, table: Table, rows: Frame, change: Change) -> None:
+    table_settings.check(catalog.session.settings, table)
     folder = catalog.home(table)
     if listing.is_pattern(folder):
         raise analysis_error("", f"{quoted(*table.parts)} cannot take rows, as its location {folder} is a pattern.")
@@ -185,6 +188,17 @@ def _as_stored(catalog: Catalog, table: Table, folder: str) -> Table:
     return stored
 
 
+def rows_to_insert(table: Table, frame: Frame, how: Assignment, fixed: Values) -> Frame:
+    settings = how.resolver.settings
+    settings.require("inserts")
+    if settings.is_hive and table.location:
+        settings.require("inserts into external tables in hive")
+    policy = settings["spark.sql.storeAssignmentPolicy"].strip().upper()
+    with settings.of_view({ANSI_KEY: "false"}) if policy == "LEGACY" else contextlib.nullcontext():
+        rows = dataclasses.replace(how, policy=policy).rows(frame, table.schema, fixed)
+    return not_null.checked(how.resolver, rows, table)
+
+
 def insert(catalog: Catalog, table: Table, frame: Frame, overwrite: bool, how: Assignment, fixed: Values) -> None:
     if set(fixed) != set(table.partition_by[: len(fixed)]):
         raise analysis_error("", f"Partition columns with values must come first in {table.partition_by}.")
@@ -194,4 +208,4 @@ def insert(catalog: Catalog, table: Table, frame: Frame, overwrite: bool, how: A
     deletion = overwritten(catalog, table, fixed) if overwrite else Deletion()
     # A partition that is named in full exists afterwards, even without rows.
     named = [path_of(table.partition_by, fixed)] if fixed and len(fixed) == len(table.partition_by) else []
-    _write(catalog, table, how.rows(frame, table.schema, fixed), Change(deletion, new_folders=named, check=check))
+    _write(catalog, table, rows_to_insert(table, frame, how, fixed), Change(deletion, new_folders=named, check=check))

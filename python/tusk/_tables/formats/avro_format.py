@@ -133,8 +133,7 @@ class AvroFormat(Format):
         given.refuse("avroSchema", "avroSchemaUrl")
         given.refuse_other_than("positionalFieldMatching", "false")
         given.refuse_other_than("ignoreExtension", "true")
-        mode = given.get("datetimeRebaseMode")
-        self._rebases = mode.upper() != "CORRECTED" if mode else typed_files.rebases(given, "avro.datetimeRebaseModeInRead")
+        self._rebases = typed_files.rebases(given, "avro.datetimeRebaseModeInRead", option="datetimeRebaseMode")
 
     def is_splittable(self, uri: str) -> bool:
         return True

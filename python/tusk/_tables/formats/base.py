@@ -17,6 +17,7 @@ from tusk.errors import SparkException
 
 OF_RDD = "tusk.ofrdd"  # This option says that each file is a partition of an RDD, so that their order counts.
 ORC_BY_POSITION = "orc.force.positional.evolution"  # An option, and a key of Hadoop.
+ENCRYPTING = ("orc.encrypt", "orc.mask", "parquet.crypto.", "parquet.encryption.")  # How such options begin.
 _Item = TypeVar("_Item")
 
 

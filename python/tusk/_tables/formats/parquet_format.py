@@ -96,16 +96,13 @@ class ParquetFormat(Format):
         notes = parquet.metadata.metadata or {}
         if b"org.apache.spark.version" in notes:
             return notes[b"org.apache.spark.version"] < b"3" or any(b"spark.legacy" in key for key in notes)
-        return any(
-            self._given.text(name, "").upper() != "CORRECTED"
-            if self._given.get(name)
-            else typed_files.rebases(self._given, f"parquet.{name}InRead")
-            for name in ("datetimeRebaseMode", "int96RebaseMode")
-        )
+        names = "datetimeRebaseMode", "int96RebaseMode"
+        return any(typed_files.rebases(self._given, f"parquet.{name}InRead", option=name) for name in names)
 
     def _check_int96(self, parquet: pq.ParquetFile, names: Sequence[str | None], uri: str) -> None:
         """With this key, Spark moves the INT96 of writers such as Impala from the session's zone to UTC."""
-        if self._given.is_on("parquet.int96TimestampConversion") and self._given.setting("session.timeZone", "") != "UTC":
+        is_utc = self._given.setting("session.timeZone", "UTC") in ("UTC", "Etc/UTC")
+        if self._given.is_on("parquet.int96TimestampConversion") and not is_utc:
             leaves = zip(parquet.reader.column_paths, parquet.schema)
             has_int96 = any(path[0] in names and leaf.physical_type == "INT96" for path, leaf in leaves)
             if has_int96 and not (parquet.metadata.created_by or "").startswith("parquet-mr"):
@@ -224,7 +221,8 @@ class _WrittenSchema:
         self.in_file = self.arrow
         if with_ids or in_millis:
             self.in_file = parquet_fields.written_fields(source, self.arrow, with_ids, in_millis)
-        self.rebases = any(typed_files.rebases(given, f"parquet.{kind}RebaseModeInWrite") for kind in ("datetime", "int96"))
+        keys = "parquet.datetimeRebaseModeInWrite", "parquet.int96RebaseModeInWrite"
+        self.rebases = any(typed_files.rebases(given, key) for key in keys)
         self.json = source.toNullable().json()
         self.leaves_with_statistics = _leaves_with_statistics(self.arrow)
 

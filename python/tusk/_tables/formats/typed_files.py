@@ -198,9 +198,10 @@ def check_calendar(array: pa.Array, uri: str) -> None:
             raise refusal(f"A date before 1582-10-15 or a timestamp before 1900 in the hybrid calendar of {uri}")
 
 
-def rebases(given: Options, key: str) -> bool:
+def rebases(given: Options, key: str, option: str = "") -> bool:
     """Whether a key such as parquet.int96RebaseModeInWrite, or its older name, asks for more than today's calendar."""
-    return given.setting(key, given.setting(f"legacy.{key}", "CORRECTED")).upper() != "CORRECTED"
+    mode = given.get(option) or given.setting(key, given.setting(f"legacy.{key}", "CORRECTED"))
+    return mode.upper() != "CORRECTED"
 
 
 def check_written_calendar(batch: pa.RecordBatch) -> None:

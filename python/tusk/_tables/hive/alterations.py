@@ -12,7 +12,7 @@ from tusk._client.errors import analysis_error
 from tusk._fs import commits, file_systems, partition_names
 from tusk._fs.partition_names import Values
 from tusk._tables.analysis import projections as P
-from tusk._tables.catalog import linked_partitions, partitions
+from tusk._tables.catalog import linked_partitions, not_null, partitions
 from tusk._tables.catalog.store import Link, Table
 from tusk._tables.files import listing
 from tusk._tables.hive import avro_schemas, storage
@@ -105,6 +105,9 @@ class Alterations(HiveDefinitions):
         if is_changed and not table.format.startswith("hive-") and self._has_files(table):
             raise unsupported(f"Changing a column of a table that has {table.format} files", _COPY)
         table.schema = T.StructType(columns + table.partition_columns)
+        for field in columns:
+            if not field.nullable and not not_null.keys_of(table, field.name):
+                table.properties[not_null.constraint_key(table)] = not_null.text_for(field.name)
 
     def _add_columns(self, table: Table) -> None:
         self._set_columns(table, storage.data_columns(table) + self.listed(self.column))
@@ -131,6 +134,7 @@ class Alterations(HiveDefinitions):
         elif self.accept("AFTER"):
             position = self._position(columns) + 1
         columns.insert(position, new)
+        table.properties.update(dict.fromkeys(not_null.keys_of(table, old.name), not_null.text_for(new.name)))
         self._set_columns(table, columns)
         for names in (table.buckets or [])[1:]:
             names[:] = [new.name if name == old.name else name for name in names]

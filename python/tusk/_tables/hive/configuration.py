@@ -12,9 +12,10 @@ from tusk._client.errors import analysis_error
 from tusk._driver.settings import S3_PREFIX
 from tusk._properties import is_true
 from tusk._tables.catalog.other_catalogs import METASTORE_KEYS
+from tusk._tables.catalog.table_settings import RECURSIVE_KEYS
 from tusk._tables.formats.base import ORC_BY_POSITION
 from tusk._tables.formats.hive_text_format import EXTENDED_BOOLEANS, RECORD_DELIMITER
-from tusk._tables.hadoop_keys import RECURSIVE_KEYS, WAREHOUSE
+from tusk._tables.hadoop_keys import WAREHOUSE
 from tusk._tables.hive.messages import unsupported, warn
 from tusk._tables.settings import ZONE_KEY, Settings
 from tusk._tables.unsupported_settings import OF_HADOOP

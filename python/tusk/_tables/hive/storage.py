@@ -12,12 +12,12 @@ from tusk._properties import is_true
 from tusk._tables.catalog.definitions import DELIMITERS
 from tusk._tables.catalog.store import Table
 from tusk._tables.formats import format_of
-from tusk._tables.formats.base import ORC_BY_POSITION
+from tusk._tables.formats.base import ENCRYPTING, ORC_BY_POSITION
 from tusk._tables.formats.hive_text_format import EXTENDED_BOOLEANS, RECORD_DELIMITER
 from tusk._tables.hive import avro_schemas
 from tusk._tables.hive.messages import unsupported, warn
 from tusk._tables.plan import data_types as D
-from tusk._tables.unsupported_settings import ENCRYPTING, OF_HADOOP
+from tusk._tables.unsupported_settings import OF_HADOOP
 
 
 class Classes(NamedTuple):

@@ -161,6 +161,6 @@ class Writes(HiveDefinitions):
                 raise analysis_error("", f"Another program has just written to {table.name}. Run the statement again.")
 
         rows = self.session.plan_query(Q.Query(select))
-        rows = LenientAssignment(self.session.resolver).rows(rows, table.schema, {})
+        rows = saving.rows_to_insert(table, rows, LenientAssignment(self.session.resolver), {})
         change = Change(Deletion(everything=True, keeps_folders=bool(table.partition_by)), check=check)
         self.session.write(rows, table.format, folder, table.options, change, table.partition_by, table.buckets)
