@@ -42,9 +42,6 @@ struct Option {
   bool takes_value = true;
 };
 
-// Counts the letters to insert, delete, replace or swap with a neighbour to make `b` of `a`.
-size_t EditDistance(std::string_view a, std::string_view b);
-
 // Hadoop's generic options -D, -fs, -jt and -conf, which change `conf`.
 std::vector<Option> GenericOptions(Configuration* conf);
 

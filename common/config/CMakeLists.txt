@@ -1,5 +1,5 @@
 tusk_library(common_config SRCS config_key.cc configuration.cc default_xml.cc hadoop_xml.cc
-                           key_suffix.cc resource_managers.cc site_warnings.cc
+                           key_suffix.cc resource_managers.cc site_protections.cc site_warnings.cc
              DEPS common_base pugixml::pugixml)
 tusk_program(tusk-default-xml SRCS default_xml_main.cc DEPS common_config)
 tusk_test(common_config_test SRCS configuration_test.cc key_tables_test.cc hadoop_xml_test.cc resource_managers_test.cc

@@ -25,6 +25,22 @@ namespace {
 
 constexpr int kMaxExpansions = 20;  // as Hadoop: deeper is taken for a circle
 
+// These protect nothing and change no result. So a value such as "yes" means their default, as in
+// Hadoop, and SiteWarnings tells of it.
+constexpr std::string_view kTuningSwitches[] = {
+    "dfs.client.read.shortcircuit",
+    "dfs.client.use.datanode.hostname",
+    "dfs.datanode.use.datanode.hostname",
+    "dfs.disk.balancer.enabled",
+    "hadoop.caller.context.enabled",
+    "mapreduce.map.output.compress",
+    "mapreduce.map.speculative",
+    "mapreduce.reduce.speculative",
+    "yarn.nodemanager.pmem-check-enabled",
+    "yarn.nodemanager.recovery.enabled",
+    "yarn.resourcemanager.scheduler.monitor.enable",
+};
+
 std::string UserName() {
   if (const char* name = std::getenv("HADOOP_USER_NAME"); name != nullptr && *name != '\0') {
     return name;
@@ -258,7 +274,8 @@ StatusOr<bool> Configuration::Get(const BoolKey& key) const {
   const std::string text = ToLower(Trim(*configured));
   if (text == "true") return true;
   if (text == "false") return false;
-  return key.fallback;  // as Hadoop takes "yes", "1" and ""; SiteWarnings tells of it
+  if (text.empty() || std::ranges::count(kTuningSwitches, key.name) > 0) return key.fallback;
+  return Bad(key.name, *configured, "true or false");
 }
 
 StatusOr<double> Configuration::Get(const DoubleKey& key) const {

@@ -6,8 +6,10 @@
 #include <cstdlib>
 #include <fstream>
 
+#include "common/base/text.h"
 #include "common/config/key_suffix.h"
 #include "common/config/mapred_keys.h"
+#include "common/config/site_protections.h"
 #include "common/config/site_warnings.h"
 #include "common/testing/status_matchers.h"
 #include "common/testing/temp_dir.h"
@@ -92,8 +94,8 @@ TEST(ConfigurationTest, AValueOutOfBoundsNamesKeyValueFileAndWhatWouldFit) {
   EXPECT_THAT(conf.Get(kSize), MessageContains("a size such as 128m"));
 }
 
-TEST(ConfigurationTest, ASwitchWithAnOddValueAndANumberWithoutAnyTakeTheirDefaults) {
-  const Configuration conf = Parse(Property("test.flag", "yes") + Property("test.count", "") +
+TEST(ConfigurationTest, KeysWithoutAValueTakeTheirDefaults) {
+  const Configuration conf = Parse(Property("test.flag", " ") + Property("test.count", "") +
                                    Property("test.period", " ") + Property("test.size", ""));
   EXPECT_TRUE(*conf.Get(kFlag));
   EXPECT_EQ(*conf.Get(kCount), 3);
@@ -161,13 +163,80 @@ TEST(ConfigurationTest, MistypedKeysOfOurOwnAreReported) {
 }
 
 TEST(SiteWarningsTest, TellWhatIsSetWithoutEffect) {
-  const Configuration conf = Parse(
-      Property("dfs.permissions.enabled", "yes") + Property("dfs.encrypt.data.transfer", "true") +
-      Property("dfs.namenode.acls.enabled", "false") + Property("dfs.replication", "2"));
-  EXPECT_THAT(
-      SiteWarnings(conf),
-      ElementsAre(HasSubstr("dfs.encrypt.data.transfer"),
-                  HasSubstr("dfs.permissions.enabled = \"yes\" is neither true nor false")));
+  const Configuration conf =
+      Parse(Property("mapreduce.map.speculative", "yes") +
+            Property("yarn.log-aggregation-enable", "true") +
+            Property("dfs.namenode.acls.enabled", "false") + Property("dfs.replication", "2"));
+  EXPECT_OK(CheckProtections(conf));
+  EXPECT_THAT(SiteWarnings(conf),
+              ElementsAre(HasSubstr("speculative = \"yes\" is neither true nor false"),
+                          HasSubstr("yarn.log-aggregation-enable")));
+}
+
+Status ProtectionsOf(const std::vector<std::string>& settings) {
+  Configuration conf;
+  for (const std::string& setting : settings) RETURN_IF_ERROR(conf.AddOverride(setting));
+  return CheckProtections(conf);
+}
+
+TEST(SiteProtectionsTest, OneThatIsInvalidMisspeltOrWithoutEffectIsRefusedByName) {
+  for (const std::string setting :
+       {"tusk.security.enabled=yes",
+        "tusk.security.enabled=${env.TUSK_CONFIG_TEST_UNSET}",
+        "tusk.security.enable=true",
+        "tusk.secruity.enabled=true",
+        "Tusk.Security.Enabled=true",
+        "tusk.encryption=true",
+        "tusk.security.enabled.ns1=true",
+        "tusk.security.unix-login=true",
+        "tusk.tls.certificate.file=/etc/tusk/host.pem",
+        "dfs.permissions.enabled=yes",
+        "dfs.permissions.enabled.ns1.nn1=yes",
+        "dfs.webhdfs.enabled=no",
+        "dfs.reformat.disabled=1",
+        "dfs.hosts.ns1.nn3=/etc/tusk/hosts",
+        "hadoop.security.authorization=on",
+        "hadoop.security.authorisation=true",
+        "hadoop.security.authentication=kerberos",
+        "hadoop.security.group.mapping=org.apache.hadoop.security.LdapGroupsMapping",
+        "hadoop.rpc.protection=privacy",
+        "dfs.http.policy=HTTPS_ONLY",
+        "dfs.http.policy.ns1=HTTP_AND_HTTPS",
+        "yarn.http.policy=HTTPS_ONLY",
+        "dfs.encrypt.data.transfer=yes",
+        "dfs.data.transfer.protection=authentication",
+        "dfs.namenode.edits.dir.minimum=2",
+        "yarn.acl.enable=true",
+        "yarn.admin.acl=ann"}) {
+    EXPECT_THAT(ProtectionsOf({"dfs.ha.namenodes.ns1=nn1,nn2", setting}),
+                MessageContains(setting.substr(0, setting.find('='))));
+  }
+}
+
+TEST(SiteProtectionsTest, OneThatASlipInTheXmlDropsIsRefused) {
+  for (const char* slip :
+       {"<proprety><name>KEY</name><value>true</value></proprety>",
+        "<property><name>KEY</name><vaule>true</vaule></property>", "KEY=true"}) {
+    const Configuration secure = Parse(ReplaceAll(slip, "KEY", "tusk.security.enabled"));
+    EXPECT_THAT(CheckProtections(secure), MessageContains("tusk.security.enabled"));
+    EXPECT_OK(CheckProtections(Parse(ReplaceAll(slip, "KEY", "mapreduce.map.speculative"))));
+  }
+}
+
+TEST(SiteProtectionsTest, ThoseThatHoldAndTheKeysOfLabSheetsPass) {
+  EXPECT_OK(ProtectionsOf(
+      {"yarn.acl.enable=0", "yarn.acl.enabled=false", "yarn.admin.acl=*", "dfs.permission=false",
+       "dfs.permissions=false", "dfs.http.policy=HTTP_ONLY", "hadoop.rpc.protection=authentication",
+       "net.topology.node.switch.mapping.impl=org.apache.hadoop.net.TableMapping",
+       "yarn.nodemanager.vmem-check-enabled=no", "tusk.no.such.key=1"}));
+  std::vector<std::string> settings = {"tusk.security.enabled=true", "yarn.acl.enable=true",
+                                       "dfs.data.transfer.protection=authentication"};
+  EXPECT_OK(ProtectionsOf(settings));
+  settings.insert(settings.end(),
+                  {"dfs.data.transfer.protection=privacy", "dfs.http.policy=HTTPS_ONLY"});
+  EXPECT_THAT(ProtectionsOf(settings), MessageContains("tusk.security.encryption"));
+  settings.emplace_back("tusk.security.encryption=true");
+  EXPECT_OK(ProtectionsOf(settings));
 }
 
 std::vector<std::string> WarningsInAPair(const std::string& name, const std::string& value = "1") {
@@ -189,7 +258,7 @@ TEST(SiteWarningsTest, AKeyWithASuffixIsObeyedOrReported) {
       {"dfs.journalnode.edits.dir.ns1", "only without a suffix"},
       {"tusk.namenode.link.address.ns1", "add each NameNode's id"},
       {"dfs.replication.ns1", "all other programs read dfs.replication"},
-      {"dfs.permissions.enabled.ns1.nn1", "neither true nor false"}};
+      {"dfs.disk.balancer.enabled.ns1.nn1", "neither true nor false"}};
   for (const auto& [name, warning] : reported) {
     EXPECT_THAT(WarningsInAPair(name), ElementsAre(HasSubstr(warning))) << name;
   }

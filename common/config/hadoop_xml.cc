@@ -81,6 +81,22 @@ std::string FolderOf(const std::string& file) {
 }
 
 // One file, and those that it includes.
+// The keys that a misplaced element, or a text of lines KEY=VALUE, was meant to set.
+std::vector<std::string> KeysIn(const pugi::xml_node& node) {
+  if (ToLower(LocalName(node)) == "name") return {std::string(Trim(TextOf(node)))};
+  std::vector<std::string> keys;
+  for (const std::string_view line : Split(node.value(), '\n')) {
+    const size_t equals = line.find('=');
+    if (equals != std::string_view::npos) keys.emplace_back(Trim(line.substr(0, equals)));
+  }
+  for (const pugi::xml_node& child : node.children()) {
+    if (child.type() != pugi::node_element) continue;
+    const std::vector<std::string> below = KeysIn(child);
+    keys.insert(keys.end(), below.begin(), below.end());
+  }
+  return keys;
+}
+
 class Reader {
  public:
   Reader(const std::string& source, std::vector<std::string>* warnings)
@@ -106,13 +122,14 @@ class Reader {
  private:
   static constexpr int kMaxDepth = 20;  // of files that include one another
 
-  // Releases have passed over these elements, so they cannot be refused.
+  // The warning names the keys that are lost, so that CheckProtections can tell which matter.
   void Warn(const pugi::xml_node& node, std::string_view xml, const std::string& source,
             const std::string& why) const {
     if (warnings_ == nullptr) return;
     const bool is_element = node.type() == pugi::node_element;
     const std::string subject = is_element ? "<" + std::string(node.name()) + ">" : "text";
-    const std::string what = subject + " " + why + ", and has no effect";
+    std::string what = subject + " " + why + ", and has no effect";
+    if (const auto keys = KeysIn(node); !keys.empty()) what += " on " + JoinWith(keys, ", ");
     warnings_->push_back(BadXml(xml, source, node.offset_debug(), what).message());
   }
 

@@ -58,7 +58,7 @@ TEST(KeyTablesTest, EveryKeyIsReadBySomething) {
       // Of common/config only what reads them; `cluster start` only writes them.
       const bool is_source = path.ends_with(".cc") || path.ends_with(".h");
       if (!is_source || path.ends_with("_test.cc") || path.ends_with("_keys.h") ||
-          path == "common/config/config_key.cc" || path == "common/config/site_warnings.cc" ||
+          path == "common/config/config_key.cc" || path.starts_with("common/config/site_") ||
           path.starts_with("cli/commands/cluster/")) {
         continue;
       }

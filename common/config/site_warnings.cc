@@ -6,66 +6,48 @@
 
 #include "common/base/text.h"
 #include "common/config/key_suffix.h"
-#include "common/config/security_keys.h"
+#include "common/config/site_protections.h"
 
 namespace tusk {
 namespace {
 
-// Keys that an administrator counts on. Once a key is declared it no longer counts as unread, even
-// if it still stands here.
+// Keys that an administrator counts on, other than those of site_protections.cc. Once a key is
+// declared it no longer counts as unread, even if it still stands here.
 struct UnreadKey {
   std::string_view name;
   std::string_view harmless;  // the value that asks for nothing we lack; Hadoop's default mostly
   std::string_view instead;   // what holds here
 };
 constexpr UnreadKey kUnread[] = {
-    {"dfs.block.access.token.enable", "false", "tusk.security.enabled turns block tokens on"},
     {"dfs.block.replicator.classname",
      "org.apache.hadoop.hdfs.server.blockmanagement.BlockPlacementPolicyDefault",
      "replicas are placed as by Hadoop's default policy"},
     {"dfs.blockreport.intervalMsec", "21600000",
      "DataNodes report each change, and send a full report on request"},
     {"dfs.cluster.administrators", "", "only the superuser and its group administer"},
-    {"dfs.data.transfer.protection", "", "tusk.security.encryption encrypts block data"},
     {"dfs.datanode.du.reserved.pct", "0", "dfs.datanode.du.reserved says in bytes what stays free"},
     {"dfs.datanode.max.locked.memory", "0", "no replica is kept in locked memory"},
-    {"dfs.encrypt.data.transfer", "false", "tusk.security.encryption encrypts block data"},
     {"dfs.ha.automatic-failover.enabled", "false",
      "a standby takes over by itself, without ZooKeeper. Remove it, or Hadoop's own haadmin "
      "refuses "
      "to change roles and calls a failover controller that is not there"},
-    {"dfs.http.policy", "HTTP_ONLY", "tusk.security.encryption serves pages by HTTPS"},
-    {"dfs.namenode.hosts.provider.classname",
-     "org.apache.hadoop.hdfs.server.blockmanagement.HostFileManager",
-     "dfs.hosts and dfs.hosts.exclude are lists of hosts"},
+    {"dfs.namenode.checkpoint.dir", "",
+     "there is no SecondaryNameNode; for a copy of the namespace, list a second directory in "
+     "dfs.namenode.name.dir"},
     {"dfs.namenode.lifeline.rpc-address", "", "DataNodes report to tusk.namenode.link.address"},
+    {"dfs.namenode.name.dir.restore", "false",
+     "a name directory that has failed is filled again at the next start"},
     {"dfs.namenode.redundancy.considerLoad", "true",
      "busy DataNodes are avoided where others are free"},
     {"dfs.namenode.servicerpc-address", "",
      "nothing listens there. Remove it, or Hadoop's own haadmin calls that port in place of "
      "dfs.namenode.rpc-address"},
-    {"hadoop.http.authentication.type", "simple",
-     "tusk.security.enabled gives the web pages a login"},
-    {"hadoop.rpc.protection", "authentication", "tusk.security.encryption encrypts calls"},
     {"hadoop.security.auth_to_local", "", "a principal's first part is the user's name"},
-    {"hadoop.security.group.mapping",
-     "org.apache.hadoop.security.JniBasedUnixGroupsMappingWithFallback",
-     "groups are those of the operating system"},
-    {"hadoop.security.impersonation.provider.class", "",
-     "hadoop.proxyuser.* says who may act for others"},
     {"hadoop.security.key.provider.path", "", "there are no encryption zones"},
-    {"net.topology.node.switch.mapping.impl", "org.apache.hadoop.net.ScriptBasedMapping",
-     "racks come from net.topology.table.file.name and net.topology.script.file.name"},
-    {"yarn.acl.enable", "false",
-     "the queues' access lists always hold, and tusk.security.enabled keeps applications private"},
     {"yarn.log-aggregation-enable", "false", "logs of containers stay on their nodes"},
-    {"yarn.nodemanager.container-executor.class",
-     "org.apache.hadoop.yarn.server.nodemanager.DefaultContainerExecutor",
-     "tusk.nodemanager.container-executor says as whom containers run"},
     {"yarn.nodemanager.health-checker.script.path", "",
      "no script is asked whether a node is healthy"},
     {"yarn.resourcemanager.nodes.exclude-path", "", "every NodeManager with the secret is taken"},
-    {"yarn.resourcemanager.nodes.include-path", "", "every NodeManager with the secret is taken"},
     {"yarn.resourcemanager.recovery.enabled", "true", "applications always outlast a restart"},
     {"yarn.resourcemanager.store.class", "",
      "the state is in tusk.resourcemanager.state.dir, or on the JournalNodes for a pair"},
@@ -98,13 +80,6 @@ std::string ValueWarning(const std::string& name, const std::string& value) {
   const auto* const unread = std::ranges::find(kUnread, name, &UnreadKey::name);
   if (unread == std::end(kUnread) || value.empty() || value == unread->harmless) return "";
   return "has no effect: " + std::string(unread->instead);
-}
-
-// Whether this setting only tells stock clients what tusk.security.encryption does.
-bool DescribesEncryption(const std::string& name, const std::string& value) {
-  if (name == "hadoop.rpc.protection") return value == "privacy";
-  if (name == "dfs.http.policy") return value == "HTTPS_ONLY";
-  return name == "dfs.encrypt.data.transfer" || name.starts_with("dfs.namenode.https-address");
 }
 
 // The same for a key with a suffix.
@@ -140,10 +115,9 @@ std::string SuffixWarning(const SuffixedKey& key) {
 std::vector<std::string> SiteWarnings(const Configuration& configuration) {
   std::vector<std::string> warnings;
   const std::vector<SuffixedKey> suffixed = SuffixedKeys(configuration);
-  const bool encrypts = configuration.Get(keys::kEncryption).value_or(false);
   for (const auto& [name, value] : configuration.All()) {
-    if (encrypts && DescribesEncryption(name, value)) continue;
     const auto key = std::ranges::find(suffixed, name, &SuffixedKey::name);
+    if (key != suffixed.end() && IsProtectionInEffect(configuration, key->base)) continue;
     const std::string warning =
         key == suffixed.end() ? ValueWarning(name, value) : SuffixWarning(*key);
     if (!warning.empty()) warnings.push_back(name + " = \"" + value + "\" " + warning);

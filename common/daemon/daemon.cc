@@ -17,6 +17,7 @@
 #include "common/concurrent/start_thread.h"
 #include "common/config/core_keys.h"
 #include "common/config/security_keys.h"
+#include "common/config/site_protections.h"
 #include "common/config/site_warnings.h"
 #include "common/daemon/reach.h"
 #include "common/fault/fault_point.h"
@@ -104,6 +105,7 @@ Status AddOverrides(const DaemonArguments& arguments, Configuration* conf) {
 Status RunDaemon(const DaemonArguments& arguments, const DaemonProgram& program) {
   ArgumentsOfProcess() = arguments;
   ASSIGN_OR_RETURN(const Configuration conf, ReloadConfiguration());
+  RETURN_IF_ERROR(CheckProtections(conf));
   if (!arguments.config_dir.empty()) TellChildren(arguments.config_dir);
   // Commands such as -format call other daemons too.
   ASSIGN_OR_RETURN(const bool encrypts, conf.Get(keys::kEncryption));

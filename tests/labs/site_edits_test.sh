@@ -18,15 +18,22 @@ edit() {  # FILE [KEY VALUE]...
 as() { HADOOP_USER_NAME=$1 "${@:2}"; }
 echo essay >essay
 
+echo "== a protection that would not hold stops the start"
+for setting in tusk.security.enabled=true tusk.security.enabled=yes dfs.http.policy=HTTPS_ONLY dfs.namenode.name.dir=/a,/b; do
+  edit hdfs-site "${setting%=*}" "${setting#*=}"
+  expect_failure tusk cluster start --base-port "$(free_base_port)"
+  expect_contains "$failure" "${setting%=*}"
+done
+
 echo "== the first start applies what it may, and names the rest"
 edit hdfs-site dfs.replication 2 dfs.block.size 2m dfs.datanode.data.dir "$scratch/elsewhere" dfs.namenode.http-address 0.0.0.0:1 \
   dfs.permissions false dfs.namenode.replication.min 2
-edit core-site tusk.security.enabled true fs.s3a.secret.key hush hadoop.security.authentication simple
+edit core-site fs.s3a.secret.key hush hadoop.security.authentication simple
 edit yarn-site yarn.scheduler.minimum-allocation-mb much tusk.misspelt 1
 port=$(free_base_port)
 tusk cluster start --workers 2 --base-port "$port" >said 2>warned
 expect_contains "$(cat said)" "site files in $files: dfs.blocksize=2m, dfs.namenode.replication.min=2, dfs.replication=2"$'\n'
-expect_contains "$(cat warned)" "dfs.datanode.data.dir, dfs.namenode.http-address, dfs.permissions.enabled, fs.s3a.secret.key, tusk.security.enabled are not applied"
+expect_contains "$(cat warned)" "dfs.datanode.data.dir, dfs.namenode.http-address, dfs.permissions.enabled, fs.s3a.secret.key are not applied"
 expect_contains "$(cat warned)" "there is no key tusk.misspelt"
 expect_contains "$(cat warned)" "yarn.scheduler.minimum-allocation-mb"
 ! grep -r hush said warned "$cluster/conf" "$cluster/cluster.xml" || fail "a password was passed on"

@@ -39,6 +39,9 @@ page() {
     "http://$(conf_value yarn.resourcemanager.webapp.address)$1"
 }
 
+write_queues root.b.acl_submit_application=ann
+expect_failure yarn rmadmin -refreshQueues
+expect_contains "$failure" "would protect nothing"
 write_queues "queue-mappings=u:$(id -un):b" 'root.b.acl_administer_queue= staff' root.c.capacity=1w
 expect_failure env HADOOP_USER_NAME=stranger yarn rmadmin -refreshQueues
 expect_contains "$failure" "doesn't have permission"

@@ -343,6 +343,7 @@ StatusOr<ClusterOptions> StartOptions(const ClusterArguments& arguments) {
     return InvalidArgumentError("--racks " + std::to_string(options.racks) + ": more than the " +
                                 std::to_string(options.workers) + " workers");
   }
+  RETURN_IF_ERROR(CheckSiteEditsProtect(options));
   return options;
 }
 

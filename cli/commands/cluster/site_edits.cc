@@ -14,12 +14,14 @@
 #include "cli/commands/cluster/master_files.h"
 #include "cli/commands/cluster/site_files.h"
 #include "cli/option_parser.h"
+#include "common/base/edit_distance.h"
 #include "common/base/text.h"
 #include "common/config/block_keys.h"
 #include "common/config/core_keys.h"
 #include "common/config/default_xml.h"
 #include "common/config/namenode_keys.h"
 #include "common/config/security_keys.h"
+#include "common/config/site_protections.h"
 #include "common/config/site_warnings.h"
 #include "common/io/env.h"
 
@@ -295,6 +297,33 @@ Status TakeSiteEdits(const std::string& dir) {
   return Status::Ok();
 }
 
+Status CheckSiteEditsProtect(const ClusterOptions& options) {
+  const std::optional<Configuration> edited = EditsFor(options.dir);
+  if (!edited) return Status::Ok();
+  const Configuration cluster = ConfigurationOf(options);
+  Configuration both = *edited;
+  for (const auto& [key, value] : cluster.All()) {
+    if (!both.IsSet(key)) both.Set(key, value);
+  }
+  const auto unapplied = [&](std::string_view key) {
+    return FailedPreconditionError(
+        fmt::format("{0} in {1} would protect nothing, since your own cluster does not take it "
+                    "from there: remove it, and start with `tusk cluster start -D {0}=...`",
+                    key, InstalledSiteFiles()));
+  };
+  for (const BoolKey* key : {&keys::kSecureMode, &keys::kEncryption, &keys::kAuthorization}) {
+    ASSIGN_OR_RETURN(const bool is_wanted, both.Get(*key));
+    if (is_wanted && !cluster.Get(*key).value_or(false)) return unapplied(key->name);
+  }
+  for (const std::string_view key : {keys::kHostsFile.name, keys::kNameDirs.name}) {
+    const std::string wanted = both.GetRaw(key).value_or("").value_or("");
+    const size_t fewest_that_protect = key == keys::kNameDirs.name ? 2 : 1;
+    if (SplitList(wanted).size() < fewest_that_protect) continue;
+    if (cluster.GetRaw(key).value_or(std::nullopt) != wanted) return unapplied(key);
+  }
+  return CheckProtections(both).WithContext("your site files");
+}
+
 void ReportSiteEdits(const ClusterOptions& options, std::FILE* out) {
   const bool is_own = options.dir == OwnClusterDir();
   const std::string site_files = InstalledSiteFiles();
@@ -317,7 +346,9 @@ void ReportSiteEdits(const ClusterOptions& options, std::FILE* out) {
 Status ApplySiteEdits(const std::string& dir, std::FILE* out) {
   RETURN_IF_ERROR(TakeSiteEdits(dir));
   ASSIGN_OR_RETURN(const std::optional<ClusterOptions> options, LoadOptions(dir));
-  if (options.has_value()) ReportSiteEdits(*options, out);
+  if (!options.has_value()) return Status::Ok();
+  RETURN_IF_ERROR(CheckSiteEditsProtect(*options));
+  ReportSiteEdits(*options, out);
   return Status::Ok();
 }
 

@@ -5,7 +5,8 @@
 // Folders, addresses and security are the cluster's own, and files that set fs.defaultFS describe another one.
 //
 // On disk: ClusterOptions::site_edits, and a link from the cluster's conf/ to capacity-scheduler.xml.
-// Fails:   an edit that cannot be applied is named, and does not keep the cluster from starting.
+// Fails:   an edit that cannot be applied is named. Only one that asks for a protection keeps the cluster
+//          from starting.
 #pragma once
 
 #include <cstdio>
@@ -34,6 +35,9 @@ void MergeSiteEdits(const std::map<std::string, std::string>& edits, ClusterOpti
 // cluster that exists gets the edits into its files, and one that does not into its first options.
 Status TakeSiteEdits(const std::string& dir);
 void AddSiteEdits(ClusterOptions* first_options);
+
+// Fails if an edit asks for a protection that a start with these options would not give.
+Status CheckSiteEditsProtect(const ClusterOptions& options);
 
 // The second step, once the options of the start are known: links the queues' file, lists on `out` what
 // is applied, and warns of the rest. A lab's cluster takes no edits, and gets only the warning.

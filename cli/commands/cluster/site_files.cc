@@ -15,6 +15,7 @@
 #include "common/config/hadoop_xml.h"
 #include "common/config/namenode_keys.h"
 #include "common/config/security_keys.h"
+#include "common/config/site_protections.h"
 #include "common/daemon/reach.h"
 #include "common/io/directory_mode.h"
 #include "common/io/env.h"
@@ -346,12 +347,11 @@ Status CheckOverrides(const ClusterOptions& options) {
     if (declared == nullptr) continue;
     RETURN_IF_ERROR(std::visit([&](const auto* k) { return conf.Get(*k).status(); }, *declared));
   }
-  if (IsTurnedOn(options, keys::kEncryption)) RETURN_IF_ERROR(CheckAuthentication(conf));
   // Keys may end in the names of the pair.
   if (options.ha) conf.Set(std::string("dfs.ha.namenodes.") + kNameservice, "nn1,nn2");
   const auto unknown = conf.UnknownTuskKeys();
   if (!unknown.empty()) return InvalidArgumentError("-D " + unknown[0] + ": there is no such key");
-  return Status::Ok();
+  return CheckProtections(conf);
 }
 
 Status WriteConfFolder(const ClusterOptions& options) {

@@ -10,6 +10,7 @@
 #include "common/config/hdfs_keys.h"
 #include "common/config/key_suffix.h"
 #include "common/config/mapred_keys.h"
+#include "common/config/site_protections.h"
 #include "common/config/site_warnings.h"
 #include "common/config/yarn_keys.h"
 #include "common/net/host_port.h"
@@ -63,7 +64,7 @@ Status CheckContradictions(const Configuration& conf, Findings* findings) {
                     keys::kDataDirs.name, volumes.size()),
         "tolerate fewer than there are");
   }
-  RETURN_IF_ERROR(CheckAuthentication(conf));
+  RETURN_IF_ERROR(CheckProtections(conf));
   RETURN_IF_ERROR(CheckResourceManagerPair(conf, findings));
   return CheckNameNodes(conf, findings);
 }

@@ -15,7 +15,7 @@
 #include "common/base/text.h"
 #include "common/config/engine_keys.h"
 #include "common/config/mapred_keys.h"
-#include "common/config/security_keys.h"
+#include "common/config/site_protections.h"
 #include "mapreduce/formats/damaged_text.h"
 #include "mapreduce/formats/output_file.h"
 #include "mapreduce/formats/text_encoding.h"
@@ -32,25 +32,6 @@ Status CheckFormats(const Configuration& conf) {
   ASSIGN_OR_RETURN(const auto compress, conf.GetRaw(keys::kOutputCompress.name));
   ASSIGN_OR_RETURN(const auto codec, conf.GetRaw(keys::kOutputCodec.name));
   return mapreduce::OutputCompression(compress, codec).status();
-}
-
-// Refuses a job that asks for encryption which it would not get.
-Status CheckEncryption(const Configuration& conf) {
-  constexpr BoolKey kEncryptsSpills{.name = "mapreduce.job.encrypted-intermediate-data"};
-  constexpr BoolKey kEncryptsShuffle{.name = "mapreduce.shuffle.ssl.enabled"};
-  ASSIGN_OR_RETURN(const bool wants_encrypted_spills, conf.Get(kEncryptsSpills));
-  if (wants_encrypted_spills) {
-    return UnimplementedError(std::string(kEncryptsSpills.name) +
-                              "=true is not supported: encrypt the workers' disks, and unset it");
-  }
-  ASSIGN_OR_RETURN(const bool wants_encrypted_shuffle, conf.Get(kEncryptsShuffle));
-  ASSIGN_OR_RETURN(const bool is_encrypted, conf.Get(keys::kEncryption));
-  if (wants_encrypted_shuffle && !is_encrypted) {
-    return FailedPreconditionError(std::string(kEncryptsShuffle.name) +
-                                   "=true needs a cluster with " +
-                                   std::string(keys::kEncryption.name) + "=true");
-  }
-  return Status::Ok();
 }
 
 // Whether who reads stderr has read stdout too.
@@ -136,11 +117,11 @@ int SubmitAndFollow(const mapreduce::JobSubmission& submission, const std::strin
   for (const std::string& key : submission.configuration.UnknownTuskKeys()) {
     std::fprintf(stderr, "%s: warning: unknown key %s\n", called_as.c_str(), key.c_str());
   }
+  if (const Status safe = CheckJobProtections(submission.configuration); !safe.ok()) {
+    return Fail(called_as, safe);
+  }
   if (const Status formats = CheckFormats(submission.configuration); !formats.ok()) {
     return Fail(called_as, formats);
-  }
-  if (const Status encryption = CheckEncryption(submission.configuration); !encryption.ok()) {
-    return Fail(called_as, encryption);
   }
   const StatusOr<bool> standalone = RunsStandalone(submission.configuration);
   if (!standalone.ok()) return Fail(called_as, standalone.status());

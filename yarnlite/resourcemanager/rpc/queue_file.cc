@@ -5,6 +5,7 @@
 #include <cerrno>
 
 #include "common/base/log.h"
+#include "common/base/text.h"
 #include "common/config/yarn_keys.h"
 
 namespace tusk::yarnlite {
@@ -31,6 +32,14 @@ StatusOr<QueueFileContents> QueueFileContentsOf(const Configuration& conf) {
   ASSIGN_OR_RETURN(contents.queues, QueueConfig::Parse(contents.settings, &unread));
   for (const std::string& key : unread) {
     if (key == "resource-calculator" || contents.settings.at(key).empty()) continue;
+    const bool is_access_list = key.substr(key.rfind('.') + 1).starts_with("acl");
+    if (is_access_list && Trim(contents.settings.at(key)) != "*") {
+      return InvalidArgumentError(
+          std::string(kQueueKeyPrefix) + key +
+              " would protect nothing: only listed queues have access lists, "
+              "acl_submit_applications and acl_administer_queue",
+          Reason::kYarn);
+    }
     const char* const why = key.ends_with("-application-lifetime")
                                 ? "it needs the path of a listed queue, and a number of seconds"
                                 : "Tusk does not read it, or no such queue is listed";
