@@ -39,7 +39,7 @@
   <property>
     <name>dfs.namenode.name.dir</name>
     <value>file://${hadoop.tmp.dir}/dfs/name</value>
-    <description>Directory of the namespace; of several the first is used.</description>
+    <description>Directories of the namespace. Each holds a whole copy.</description>
   </property>
   <property>
     <name>dfs.namenode.storage.dir.perm</name>
@@ -49,7 +49,7 @@
   <property>
     <name>dfs.namenode.edits.dir</name>
     <value>${dfs.namenode.name.dir}</value>
-    <description>Has no effect: the edit log is stored in dfs.namenode.name.dir.</description>
+    <description>More directories that count as those of dfs.namenode.name.dir.</description>
   </property>
   <property>
     <name>dfs.reformat.disabled</name>

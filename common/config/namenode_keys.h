@@ -42,10 +42,9 @@ inline constexpr StringKey kNameNodeLinkAddress{
     .doc =
         "host:port where DataNodes reach the NameNode (gRPC); empty: the RPC address's host, port "
         "8021."};
-inline constexpr ListKey kNameDirs{
-    .name = "dfs.namenode.name.dir",
-    .fallback = "file://${hadoop.tmp.dir}/dfs/name",
-    .doc = "Directory of the namespace; of several the first is used."};
+inline constexpr ListKey kNameDirs{.name = "dfs.namenode.name.dir",
+                                   .fallback = "file://${hadoop.tmp.dir}/dfs/name",
+                                   .doc = "Directories of the namespace. Each holds a whole copy."};
 inline constexpr StringKey kNameDirMode{.name = "dfs.namenode.storage.dir.perm",
                                         .fallback = "700",
                                         .doc =
@@ -54,7 +53,7 @@ inline constexpr StringKey kNameDirMode{.name = "dfs.namenode.storage.dir.perm",
 inline constexpr ListKey kEditsDirs{
     .name = "dfs.namenode.edits.dir",
     .fallback = "${dfs.namenode.name.dir}",
-    .doc = "Has no effect: the edit log is stored in dfs.namenode.name.dir."};
+    .doc = "More directories that count as those of dfs.namenode.name.dir."};
 inline constexpr BoolKey kReformatDisabled{
     .name = "dfs.reformat.disabled",
     .fallback = false,

@@ -18,7 +18,7 @@ struct LevelDbOptions {
   size_t write_buffer_bytes = 4 << 20;
   size_t cache_bytes = 8 << 20;
   bool compress = true;
-  // For tests: the disk it lives on, which outlives the store. Then the caller's thread does what
+  // The disk it lives on, which outlives the store. Then the caller's thread does what
   // else a thread of LevelDB's does, at the end of each Write, and Compact does nothing. Null: the
   // machine's disk.
   Env* env = nullptr;

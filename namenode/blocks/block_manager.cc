@@ -260,6 +260,8 @@ void BlockManager::ApplyLocked(const IdsSkipped& skipped, Due* due) {
   const bool released = skipped.all.empty() && !held_.skipped().empty();
   held_.SetSkipped(skipped.all);
   if (!released) return;
+  safe_mode_.SetNewerData(false);
+  in_safe_mode_.store(safe_mode_.on(), std::memory_order_release);
   // Nobody has kept a list of them: each DataNode says once more what it has.
   for (NodeIndex node = 0; node < nodes_.size(); ++node) {
     if (!nodes_[node].alive) continue;
@@ -692,6 +694,17 @@ bool BlockManager::InManualSafeMode() const {
   return safe_mode_.manual();
 }
 
+bool BlockManager::HasNewerData() const {
+  MutexLock lock(mu_);
+  return safe_mode_.newer_data();
+}
+
+void BlockManager::HoldBackLocked(NodeIndex node, const Block& replica) {
+  held_.Count(node, replica);
+  safe_mode_.SetNewerData(true);
+  in_safe_mode_.store(true, std::memory_order_release);
+}
+
 void BlockManager::EnterSafeMode() {
   MutexLock lock(mu_);
   safe_mode_.EnterManually();
@@ -708,7 +721,7 @@ void BlockManager::LeaveSafeMode() {
   {
     MutexLock lock(mu_);
     safe_mode_.Leave();
-    in_safe_mode_.store(false, std::memory_order_release);
+    in_safe_mode_.store(safe_mode_.on(), std::memory_order_release);
   }
   Kick();
 }

@@ -238,6 +238,8 @@ class BlockManager {
   // What follows "... Name node is in safe mode." in Hadoop's message and on the status page.
   std::string SafeModeTip() const EXCLUDES(mu_);
   bool InManualSafeMode() const EXCLUDES(mu_);
+  // Whether a DataNode has reported a replica that is held back. Safe mode lasts until its release.
+  bool HasNewerData() const EXCLUDES(mu_);
   void EnterSafeMode() EXCLUDES(mu_);  // manual: stays until LeaveSafeMode
   void LeaveSafeMode() EXCLUDES(mu_);
   void EndManualSafeMode() EXCLUDES(mu_);  // that of the start goes on until blocks are reported
@@ -321,6 +323,7 @@ class BlockManager {
   bool RedundancyBegunLocked() REQUIRES(mu_);
   void SendWhenSynced(DatanodeCommands commands);
   void CheckSafeModeLocked(BlockEffects* effects) REQUIRES(mu_);
+  void HoldBackLocked(NodeIndex node, const Block& replica) REQUIRES(mu_);
   SafeMode::Counts SafeModeCountsLocked() const REQUIRES(mu_);
 
   // block_manager_reports.cc: what DataNodes say

@@ -347,7 +347,7 @@ void BlockManager::ApplyReplicaLocked(StorageIndex storage, const Block& block, 
   }
   const RecordIndex index = replicas_.Find(block.id);
   if (index == kNoIndex) {
-    if (held_.Holds(block)) return held_.Count(node, block);
+    if (held_.Holds(block)) return HoldBackLocked(node, block);
     return work_.deletions().Add(node, block);  // of a file that is gone
   }
   const BlockRecord& record = replicas_[index];
@@ -440,7 +440,7 @@ void BlockManager::TakeOtherStampLocked(RecordIndex index, StorageIndex storage,
                                         const Block& reported, ReplicaState state) {
   const bool older = reported.generation_stamp < replicas_[index].block.generation_stamp;
   if (!older && held_.Holds(reported.generation_stamp)) {
-    held_.Count(replicas_.NodeOf(storage), reported);
+    HoldBackLocked(replicas_.NodeOf(storage), reported);
   }
   if (older && state == ReplicaState::kRbw) {  // late word of how a pipeline began
     return work_.deletions().Add(replicas_.NodeOf(storage), reported);
@@ -568,7 +568,7 @@ void BlockManager::EndReportLocked(NodeIndex node, const std::vector<std::string
   if (const HeldReplicas::Counts held = held_.EndReport(node); held.replicas > 0) {
     LOG_WARN(
         "replicas of files that this namespace does not know are held back datanode={} replicas={} "
-        "bytes={}; `hdfs dfsadmin -safemode forceExit` has them deleted",
+        "bytes={}; safe mode lasts until `hdfs dfsadmin -safemode forceExit` deletes them",
         nodes_[node].uuid, held.replicas, held.bytes);
   }
   datanodes_->TakeFullReport(node, replicas_.CountOn(node));

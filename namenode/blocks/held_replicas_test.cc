@@ -44,8 +44,11 @@ TEST_F(HeldReplicasTest, AReplicaOfANewerFileStaysUntilItIsReleased) {
   EXPECT_THAT(TakeDeleted(), IsEmpty());
   EXPECT_EQ(blocks_.GetTotals().held_back, 1);
   EXPECT_EQ(blocks_.Stats().blocks_in_future, kBlockBytes);
+  blocks_.LeaveSafeMode();
+  EXPECT_TRUE(blocks_.InSafeMode());
 
   Release();
+  EXPECT_FALSE(blocks_.InSafeMode());
   EXPECT_THAT(commander_.Take<SendFullReport>(), SizeIs(1));
   EXPECT_EQ(blocks_.GetTotals().held_back, 0);
   ReportAll(1, {{newer}});

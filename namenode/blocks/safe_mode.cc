@@ -12,7 +12,7 @@ bool SafeMode::Check(const Counts& counts, TimePoint now) {
   waited_ = true;
   if (state_ == State::kExtension && now >= extension_ends_) {
     state_ = State::kOff;
-    return !manual_;
+    return !on();
   }
   return false;
 }
@@ -24,6 +24,12 @@ void SafeMode::Leave() {
 
 std::string SafeMode::Tip(const Counts& counts, TimePoint now) const {
   if (!on()) return "";
+  if (newer_data_) {
+    return "Name node detected blocks with generation stamps in future: DataNodes hold data that "
+           "is "
+           "newer than its namespace. Restart it with a newer name directory or backup, or delete "
+           "that data for good with \"hdfs dfsadmin -safemode forceExit\".";
+  }
   std::string tip;
   if (state_ == State::kStarting) {
     const int64_t missing = Needed(counts) - counts.reported_blocks;

@@ -1,5 +1,5 @@
-// Whether the NameNode only answers reads, because too few blocks are reported or because the
-// administrator said so.
+// Whether the NameNode only answers reads, because too few blocks are reported, because DataNodes hold
+// data that is newer than the namespace, or because the administrator said so.
 //
 //   starting -> (threshold reached) -> extension -> off        manual: until left by hand
 // Driven by counts, not by a clock; the clock only ends the extension, which is none by default.
@@ -29,7 +29,7 @@ class SafeMode {
 
   explicit SafeMode(Options options) : options_(options) {}
 
-  bool on() const { return manual_ || state_ != State::kOff; }
+  bool on() const { return manual_ || newer_data_ || state_ != State::kOff; }
   bool manual() const { return manual_; }
 
   // Looks at the counts. True when safe mode ended by this.
@@ -37,7 +37,12 @@ class SafeMode {
 
   void EnterManually() { manual_ = true; }
   void EndManual() { manual_ = false; }
+  // Does not end the safe mode for newer data.
   void Leave();
+
+  // It lasts until that data is released, also if the DataNode that holds it goes away.
+  bool newer_data() const { return newer_data_; }
+  void SetNewerData(bool held) { newer_data_ = held; }
 
   // Hadoop's text: what is missing, and how it ends. Empty when off.
   std::string Tip(const Counts& counts, TimePoint now) const;
@@ -56,6 +61,7 @@ class SafeMode {
   const Options options_;
   State state_ = State::kStarting;
   bool manual_ = false;
+  bool newer_data_ = false;
   bool waited_ = false;  // something was missing when it began: then the extension counts
   TimePoint extension_ends_;
 };

@@ -5,6 +5,7 @@
 
 #include "common/io/epoch_file.h"
 #include "common/io/frame_file.h"
+#include "namenode/edits/restored_logins.h"
 #include "namenode/edits/storage_dir.h"
 #include "proto/tusk/image.pb.h"
 
@@ -134,6 +135,7 @@ Status MakeContent(Env* env, FrameReader* file, const std::string& path, const B
   RETURN_IF_ERROR(VisitEntries(file, path, head.tag, std::bind_front(&Image::Put, to.get())));
   ImageTag tag = head.tag;
   RETURN_IF_ERROR(to->Commit(&tag));
+  RETURN_IF_ERROR(WriteLastRestoredToken(env, dir, tag.last_token_sequence));
   return WriteEpochFile(env, JoinPath(dir, "edits/epoch"), head.epoch);
 }
 

@@ -89,7 +89,9 @@ Status HaRole::CheckCanServe() const {
   if (!follower_.end_reached() || follower_.lags()) {
     return Refusal("The NameNode has not read the shared edit log to its end yet.");
   }
-  if (namesystem.InSafeMode() && !namesystem.InManualSafeMode()) return InSafeMode(namesystem);
+  // Only an active NameNode can end the safe mode for newer data.
+  const bool needs_operator = namesystem.InManualSafeMode() || deps_.blocks->HasNewerData();
+  if (namesystem.InSafeMode() && !needs_operator) return InSafeMode(namesystem);
   return deps_.blocks->CheckHearsDatanodes();
 }
 

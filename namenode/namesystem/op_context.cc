@@ -95,7 +95,8 @@ Status OpContext::CheckNotInSafeMode(const std::string& doing) const {
   if (!may_append()) return NotOurTurn();
   if (!InSafeMode()) return Status::Ok();
   // Clients of a pair ask again by themselves while a new active waits for its DataNodes.
-  const bool passes = shares_log() && !LowOnRoom() && !InManualSafeMode();
+  const bool passes =
+      shares_log() && !LowOnRoom() && !InManualSafeMode() && !blocks_->HasNewerData();
   return UnavailableError(doing + ". Name node is in safe mode.\n" + SafeModeTip(),
                           passes ? Reason::kRetriable : Reason::kSafeMode);
 }

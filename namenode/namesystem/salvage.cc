@@ -6,6 +6,7 @@
 #include "common/io/epoch_file.h"
 #include "journal/log/open_log.h"
 #include "namenode/edits/log_salvage.h"
+#include "namenode/edits/restored_logins.h"
 #include "namenode/edits/skip_ids.h"
 #include "namenode/namesystem/apply.h"
 #include "namenode/namesystem/image_salvage.h"
@@ -205,6 +206,7 @@ StatusOr<std::string> Salvage::Replace() {
   checkpointer_.reset();
   image_.reset();
   RETURN_IF_ERROR(WriteEpochFile(env_, JoinPath(made_, "edits/epoch"), epoch_));
+  RETURN_IF_ERROR(WriteLastRestoredToken(env_, made_, last_token()));
   const std::string current = JoinPath(name_dir_, "current");
   const std::string kept = JoinPath(name_dir_, "damaged-" + std::to_string(now_ms));
   std::string lines;

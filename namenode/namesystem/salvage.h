@@ -47,6 +47,8 @@ class Salvage {
   const std::vector<std::string>& lost() const { return lost_; }
   int64_t inodes() const { return state_->directory.size(); }
   TxId last() const { return last_; }
+  // After Replace, the tokens up to this number log nobody in.
+  int32_t last_token() const { return state_->tokens.last_sequence(); }
 
   // Answers where the damaged files are. To be called once.
   StatusOr<std::string> Replace();

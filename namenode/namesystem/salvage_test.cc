@@ -81,6 +81,7 @@ TEST_F(SalvageTest, ALostEditTakesItsFileAndNothingElse) {
     EXPECT_FALSE(std::holds_alternative<InvalidateBlocks>(command.work));
   }
   EXPECT_EQ(blocks_->GetTotals().held_back, 1);
+  ASSERT_OK(ops::SetSafeMode(*ns_, Super(), SafeModeAction::kForceExit));
   EXPECT_GT(WriteFile("/new", "dn1").block.id, after.id);
 }
 

@@ -55,12 +55,22 @@ class SkipIdsTest : public NamesystemTest {
 
 TEST_F(SkipIdsTest, TheReplicaOfTheNewerFileStaysAndItsIdsAreNotGivenOutAgain) {
   AddDatanode("dn1", {{old_}, {newer_}});
-  const Block next = WriteFile("/next", "dn1").block;
-  EXPECT_GT(next.id, newer_.id);
-  EXPECT_GT(next.generation_stamp, newer_.generation_stamp);
   EXPECT_THAT(TakeDeleted(), IsEmpty());
   EXPECT_EQ(held(), 1);
   EXPECT_TRUE(blocks_->IsComplete(old_.id));
+  EXPECT_TRUE(*ops::SetSafeMode(*ns_, Super(), SafeModeAction::kLeave));
+  EXPECT_FALSE(*ops::SetSafeMode(*ns_, Super(), SafeModeAction::kForceExit));
+  const Block next = WriteFile("/next", "dn1").block;
+  EXPECT_GT(next.id, newer_.id);
+  EXPECT_GT(next.generation_stamp, newer_.generation_stamp);
+}
+
+TEST_F(SkipIdsTest, ForceExitDoesNotReleaseWhatNobodyHasReported) {
+  ASSERT_OK(ops::SkipIds(*ns_, "a test"));
+  EXPECT_FALSE(*ops::SetSafeMode(*ns_, Super(), SafeModeAction::kForceExit));
+  AddDatanode("dn1", {{old_}, {newer_}});
+  EXPECT_THAT(TakeDeleted(), IsEmpty());
+  EXPECT_TRUE(ns_->InSafeMode());
 }
 
 TEST_F(SkipIdsTest, IdsThatWereSkippedInTimeCollideWithNoReplicaThatIsReportedLate) {

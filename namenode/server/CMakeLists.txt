@@ -1,7 +1,7 @@
 tusk_library(
   namenode_server SRCS ask_namenodes.cc bootstrap_standby.cc execute_again.cc nameservice.cc namenode_options.cc namenode_server.cc
-                       live_settings.cc open_journal.cc recover_command.cc replace_journal.cc token_monitor.cc trash_emptier.cc
-                       unix_login_server.cc
+                       live_settings.cc open_journal.cc open_name_dirs.cc recover_command.cc replace_journal.cc token_monitor.cc
+                       trash_emptier.cc unix_login_server.cc
   DEPS namenode_blocks namenode_edits namenode_ha journal_server namenode_namesystem namenode_link namenode_rpc
        namenode_web
        common_config common_grpc common_http common_io common_metrics common_net common_process common_rpc

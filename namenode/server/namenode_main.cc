@@ -20,7 +20,6 @@
 #include "common/config/hdfs_keys.h"
 #include "common/daemon/daemon.h"
 #include "common/grpc/transport.h"
-#include "common/io/directory_mode.h"
 #include "common/io/env.h"
 #include "journal/server/vote_guard.h"
 #include "namenode/edits/backup.h"
@@ -30,6 +29,7 @@
 #include "namenode/server/execute_again.h"
 #include "namenode/server/namenode_server.h"
 #include "namenode/server/open_journal.h"
+#include "namenode/server/open_name_dirs.h"
 #include "namenode/server/recover_command.h"
 #include "namenode/server/replace_journal.h"
 #include "namenode/viewer/viewer_commands.h"
@@ -132,24 +132,27 @@ Status CheckMayFormat(const Configuration& conf, const std::string& dir) {
 // Ok when nothing is lost, or whoever asks agrees to it.
 Status CheckMayReplace(const Command& command, const Configuration& conf,
                        const NamenodeOptions& options) {
-  RETURN_IF_ERROR(CheckMayFormat(conf, options.name_dir));
-  if (!command.force && HoldsNamespace(options.name_dir)) {
-    if (command.non_interactive) {
+  for (const std::string& dir : options.name_dirs) {
+    RETURN_IF_ERROR(CheckMayFormat(conf, dir));
+    if (!HoldsNamespace(dir)) continue;
+    if (!command.force && command.non_interactive) {
       return FailedPreconditionError(
           "Running in non-interactive mode, and data appears to exist in Storage Directory root= " +
-          options.name_dir + "; location= null. Not formatting.");
+          dir + "; location= null. Not formatting.");
     }
-    if (!AgreesToReformat(options.name_dir)) {
-      return CancelledError("Format aborted in Storage Directory root= " + options.name_dir +
+    if (!command.force && !AgreesToReformat(dir)) {
+      return CancelledError("Format aborted in Storage Directory root= " + dir +
                             "; location= null");
     }
+    RETURN_IF_ERROR(StorageDir::Lock(Env::Posix(), dir).status());
   }
   return Status::Ok();
 }
 
 // Our own image is kept beside the new one. It may hold files that the log does not know, when the
 // JournalNodes were put back from a copy or built anew without us.
-Status FetchImage(const NamenodeOptions& options) {
+Status FetchImage(NamenodeOptions options) {
+  RETURN_IF_ERROR(UseNewestNameDir(&options));
   Env* const env = Env::Posix();
   ASSIGN_OR_RETURN(auto storage, StorageDir::Open(env, options.name_dir));
   const NamespaceInfo info = storage->info();
@@ -171,7 +174,7 @@ Status FetchImage(const NamenodeOptions& options) {
   LOG_WARN(
       "the image of {} was taken, with edits up to {}; ours is in {} until somebody removes it",
       made->from, made->txid, kept);
-  return Status::Ok();
+  return CopyToOtherNameDirs(options);
 }
 
 Status Bootstrap(const Command& command, const Configuration& conf,
@@ -180,6 +183,7 @@ Status Bootstrap(const Command& command, const Configuration& conf,
   ThreadPool answers("nn-bootstrap", 1);
   ASSIGN_OR_RETURN(const BootstrappedStandby made,
                    BootstrapStandby(options, Env::Posix(), Clock::Real(), &answers));
+  RETURN_IF_ERROR(CopyToOtherNameDirs(options));
   std::printf(
       "Storage directory %s has the image of %s (cluster %s, block pool %s, edits up to %s).\n",
       options.name_dir.c_str(), made.from.c_str(), made.info.cluster_id.c_str(),
@@ -187,8 +191,10 @@ Status Bootstrap(const Command& command, const Configuration& conf,
   return Status::Ok();
 }
 
-Status BeginSharedLog(const NamenodeOptions& options) {
+Status BeginSharedLog(NamenodeOptions options) {
+  RETURN_IF_ERROR(UseNewestNameDir(&options));
   RETURN_IF_ERROR(HandOverJournal(options));
+  RETURN_IF_ERROR(CopyToOtherNameDirs(options));
   // The command has done its own work and cannot be repeated, so this must not fail it.
   if (const Status renewed = RenewResourceManagerJournal(options.configuration); !renewed.ok()) {
     std::fprintf(stderr,
@@ -205,21 +211,38 @@ Status Format(const Command& command, const Configuration& conf, const NamenodeO
   ASSIGN_OR_RETURN(const NamespaceInfo info,
                    StorageDir::Format(Env::Posix(), options.name_dir, command.cluster_id,
                                       options.rpc_bind.host, Clock::Real()->WallMillis()));
-  RETURN_IF_ERROR(NoteOrigin(options.name_dir));
-  std::printf("Storage directory %s has been successfully formatted (cluster %s, block pool %s).\n",
-              options.name_dir.c_str(), info.cluster_id.c_str(), info.block_pool_id.c_str());
+  RETURN_IF_ERROR(CopyToOtherNameDirs(options));
+  for (const std::string& dir : options.name_dirs) {
+    RETURN_IF_ERROR(NoteOrigin(dir));
+    std::printf(
+        "Storage directory %s has been successfully formatted (cluster %s, block pool %s).\n",
+        dir.c_str(), info.cluster_id.c_str(), info.block_pool_id.c_str());
+  }
   return options.shared_edits.empty() ? Status::Ok() : BeginSharedLog(options);
 }
 
 Status Restore(const std::string& backup, const NamenodeOptions& options) {
+  for (const std::string& dir : options.name_dirs) {
+    if (dir == options.name_dir || !HoldsNamespace(dir)) continue;
+    return FailedPreconditionError(
+        dir +
+        " is not empty: start the NameNode, which fills its other directories from there, or " +
+        "move " + JoinPath(dir, "current") + " away to put the backup in its place");
+  }
   ASSIGN_OR_RETURN(const BackupHead head, RestoreBackup(Env::Posix(), backup, options.name_dir));
   RETURN_IF_ERROR(MarkAsCopy(options.name_dir));
-  SetDirectoryMode(options.name_dir, options.name_dir_mode);
+  RETURN_IF_ERROR(CopyToOtherNameDirs(options));
   std::printf(
       "Restored %s to %s: cluster %s, %lld files and directories, as of edit %lld.\n"
-      "DataNodes keep the replicas of newer files until `hdfs dfsadmin -safemode forceExit`.\n",
+      "If DataNodes hold newer data, the NameNode stays in safe mode until `hdfs dfsadmin "
+      "-safemode "
+      "forceExit` deletes it.\n",
       backup.c_str(), options.name_dir.c_str(), head.info.cluster_id.c_str(),
       static_cast<long long>(head.tag.inodes), static_cast<long long>(head.tag.txid.value()));
+  if (head.tag.last_token_sequence > 0) {
+    std::puts(
+        "The backup's logins and tokens have ended: `tusk users renew --all` writes new ones.");
+  }
   if (!options.shared_edits.empty()) {
     std::puts("Leave the JournalNodes as they are: the NameNode applies the edits that they have.");
   }

@@ -1,5 +1,6 @@
 #include "namenode/server/namenode_options.h"
 
+#include <algorithm>
 #include <fstream>
 #include <utility>
 
@@ -48,27 +49,27 @@ StatusOr<HostPort> Address(const Configuration& conf, const StringKey& key,
   return parsed;
 }
 
-// The first one; Hadoop's mirrored ones are not supported yet.
-StatusOr<std::string> NameDir(const Configuration& conf) {
-  ASSIGN_OR_RETURN(const std::vector<std::string> dirs, conf.Get(keys::kNameDirs));
-  if (dirs.empty()) return InvalidArgumentError("dfs.namenode.name.dir names no directory");
-  if (dirs.size() > 1) {
-    LOG_WARN(
-        "dfs.namenode.name.dir: only the first of {} directories is used, {}: copies of it are "
-        "not supported yet",
-        dirs.size(), dirs[0]);
+Status AddNameDirs(const Configuration& conf, const ListKey& key, std::vector<std::string>* dirs) {
+  ASSIGN_OR_RETURN(const std::vector<std::string> entries, conf.Get(key));
+  for (const std::string& entry : entries) {
+    auto uri = ParseUri(entry);
+    if (!uri.ok()) return uri.status().WithContext(key.name);
+    if ((!uri->scheme.empty() && uri->scheme != "file") || !uri->path.starts_with('/')) {
+      return InvalidArgumentError(std::string(key.name) + ": not an absolute local path: " + entry);
+    }
+    std::string dir = uri->path;
+    while (dir.size() > 1 && dir.ends_with('/')) dir.pop_back();
+    if (std::ranges::count(*dirs, dir) == 0) dirs->push_back(dir);
   }
-  ASSIGN_OR_RETURN(const std::vector<std::string> edits, conf.Get(keys::kEditsDirs));
-  if (edits != dirs) {
-    LOG_WARN("dfs.namenode.edits.dir has no effect: the edit log is stored in {}", dirs[0]);
-  }
-  auto uri = ParseUri(dirs[0]);
-  if (!uri.ok()) return uri.status().WithContext("dfs.namenode.name.dir");
-  if ((!uri->scheme.empty() && uri->scheme != "file") || uri->path.empty() ||
-      uri->path.front() != '/') {
-    return InvalidArgumentError("dfs.namenode.name.dir: not an absolute local path: " + dirs[0]);
-  }
-  return uri->path;
+  return Status::Ok();
+}
+
+Status ReadNameDirs(const Configuration& conf, NamenodeOptions* out) {
+  RETURN_IF_ERROR(AddNameDirs(conf, keys::kNameDirs, &out->name_dirs));
+  if (out->name_dirs.empty())
+    return InvalidArgumentError("dfs.namenode.name.dir names no directory");
+  out->name_dir = out->name_dirs.front();
+  return AddNameDirs(conf, keys::kEditsDirs, &out->name_dirs);
 }
 
 template <typename Key>
@@ -233,7 +234,7 @@ StatusOr<NamenodeOptions> NamenodeOptions::FromConfiguration(const Configuration
   ASSIGN_OR_RETURN(options.nameservice, FindNameservice(&conf));
   RETURN_IF_ERROR(CheckAuthentication(conf));
   options.configuration = conf;
-  ASSIGN_OR_RETURN(options.name_dir, NameDir(conf));
+  RETURN_IF_ERROR(ReadNameDirs(conf, &options));
   ASSIGN_OR_RETURN(const std::string mode, conf.Get(keys::kNameDirMode));
   const auto name_dir_mode = ParseDirectoryMode(mode);
   if (!name_dir_mode.ok()) return name_dir_mode.status().WithContext(keys::kNameDirMode.name);

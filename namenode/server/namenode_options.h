@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "common/config/configuration.h"
 #include "common/http/cluster_links.h"
@@ -22,7 +23,9 @@ namespace tusk::namenode {
 struct NamenodeOptions {
   Nameservice nameservice;
   Configuration configuration;  // with the keys for this NameNode alone under their base names
-  std::string name_dir;         // dfs.namenode.name.dir, without file://
+  // dfs.namenode.name.dir and dfs.namenode.edits.dir, without file://
+  std::vector<std::string> name_dirs;
+  std::string name_dir;  // the one of them that is read, and copied to the others
   mode_t name_dir_mode = 0700;
   std::string shared_edits;  // dfs.namenode.shared.edits.dir; empty: the edit log lies in name_dir
   journal::JournalTimeouts journal_timeouts;

@@ -12,7 +12,6 @@
 #include "common/http/http_server.h"
 #include "common/httpauth/authenticator.h"
 #include "common/httpauth/browser_login.h"
-#include "common/io/directory_mode.h"
 #include "common/metrics/registry.h"
 #include "common/rpc/namenode_addresses.h"
 #include "common/rpc/server.h"
@@ -21,6 +20,7 @@
 #include "common/security/group_mapping.h"
 #include "namenode/blocks/heartbeat_monitor.h"
 #include "namenode/edits/origin.h"
+#include "namenode/edits/restored_logins.h"
 #include "namenode/edits/storage_dir.h"
 #include "namenode/ha/answer_gate.h"
 #include "namenode/ha/ha_role.h"
@@ -38,6 +38,7 @@
 #include "namenode/server/execute_again.h"
 #include "namenode/server/live_settings.h"
 #include "namenode/server/open_journal.h"
+#include "namenode/server/open_name_dirs.h"
 #include "namenode/server/token_monitor.h"
 #include "namenode/server/trash_emptier.h"
 #include "namenode/server/unix_login_server.h"
@@ -140,9 +141,10 @@ class NamenodeServer::Parts final : public LogGate {
       ASSIGN_OR_RETURN(options_.namesystem.block_tokens,
                        BlockTokens::Open(options_.configuration, security_->secret()));
     }
+    RETURN_IF_ERROR(UseNewestNameDir(&options_));
     RETURN_IF_ERROR(CheckHasNamespace(options_));
     ASSIGN_OR_RETURN(storage_, StorageDir::Open(Env::Posix(), options_.name_dir));
-    SetDirectoryMode(options_.name_dir, options_.name_dir_mode);
+    ASSIGN_OR_RETURN(mirror_, MirrorNameDir(options_));
     MakeCores();
     for (const Nameservice::Namenode& other : options_.nameservice.others) {
       remotes_.push_back(std::make_unique<RemoteNamenode>(other.link, secret, clock_, &link_pool_));
@@ -227,13 +229,14 @@ class NamenodeServer::Parts final : public LogGate {
   Status Load(const ClusterSecret& secret) {
     if (journal_ == nullptr) {
       RETURN_IF_ERROR(CheckLogIsShared(options_));
-      ASSIGN_OR_RETURN(OpenedJournal opened,
-                       OpenJournal(options_, *storage_, secret, clock_, &timer_, &journal_pool_));
+      ASSIGN_OR_RETURN(OpenedJournal opened, OpenJournal(options_, *storage_, mirror_->env(),
+                                                         secret, clock_, &timer_, &journal_pool_));
       vote_guard_ = std::move(opened.guard);
       journal_ = std::move(opened.journal);
       journal_statuses_ = std::move(opened.statuses);
     }
-    auto image = Image::Open(storage_->image_dir());
+    Env* const env = mirror_->env();
+    auto image = Image::Open(storage_->image_dir(), {.env = env == Env::Posix() ? nullptr : env});
     if (!image.ok()) return WithCure(image.status(), options_);
     namesystem_ = std::make_unique<Namesystem>(
         options_.namesystem,
@@ -247,7 +250,7 @@ class NamenodeServer::Parts final : public LogGate {
             .journal = journal_.get(),
             .image = std::move(image).value(),
             .on_fatal = FatalOr(journal_->is_shared() ? BeginAgainAsStandby : EndProcess),
-            .disk_space = [this] { return Env::Posix()->Space(options_.name_dir); }});
+            .disk_space = [this, env] { return env->Space(options_.name_dir); }});
     if (const Status loaded = namesystem_->LoadImage(); !loaded.ok()) {
       return WithCure(loaded, options_);
     }
@@ -258,6 +261,8 @@ class NamenodeServer::Parts final : public LogGate {
          .write = std::bind_front(&ops::SetRetired, std::ref(*namesystem_))},
         &timer_));
     CheckWhetherCopy();
+    ASSIGN_OR_RETURN(last_ended_token_,
+                     ReadLastRestoredToken(env, ParentDir(storage_->image_dir())));
     MakeRole();
     role_->Start();
     if (!journal_->is_shared()) RETURN_IF_ERROR(BecomeActiveAlone());
@@ -268,7 +273,8 @@ class NamenodeServer::Parts final : public LogGate {
     trash_ = std::make_unique<TrashEmptier>(options_.trash, namesystem_.get(), clock_, &timer_,
                                             &background_);
     trash_->Start();
-    tokens_ = std::make_unique<TokenMonitor>(namesystem_.get(), role_.get(), &timer_, &role_pool_);
+    tokens_ = std::make_unique<TokenMonitor>(namesystem_.get(), role_.get(), &timer_, &role_pool_,
+                                             [this] { EndEarlierTokens(); });
     const NamesystemCounts counts = namesystem_->Counts();
     LOG_INFO("namespace loaded dir={} cluster={} pool={} inodes={} blocks={} txid={} ms={}",
              options_.name_dir, storage_->info().cluster_id, storage_->info().block_pool_id,
@@ -364,6 +370,7 @@ class NamenodeServer::Parts final : public LogGate {
         .announce_turn =
             [this](uint64_t epoch) {
               NoteCopy();
+              EndEarlierTokens();
               link_->BeginTurn(epoch);
             },
         .announce_epoch = [this](uint64_t epoch) { link_->SetEpoch(epoch); },
@@ -379,23 +386,39 @@ class NamenodeServer::Parts final : public LogGate {
     const StatusOr<Origin> origin = CheckOrigin(options_.name_dir);
     if (!origin.ok()) LOG_WARN("cannot see whether this is a copy: {}", origin.status());
     origin_ = origin.value_or(Origin::kSame);
+    const auto is_noted = [](const std::string& dir) {
+      return CheckOrigin(dir).value_or(Origin::kSame) == Origin::kSame;
+    };
+    if (origin_ == Origin::kSame && !std::ranges::all_of(options_.name_dirs, is_noted))
+      origin_ = Origin::kUnknown;  // of a directory that was just filled
   }
 
   // A copy is older than what DataNodes have, most likely, and the operator should know. Where it is
   // not, ids are skipped and nobody has a replica that bears one.
   void NoteCopy() {
     if (origin_ == Origin::kSame) return;
+    if (origin_ == Origin::kCopy) last_token_of_copy_ = namesystem_->tokens().last_sequence();
     if (std::exchange(origin_, Origin::kSame) == Origin::kCopy &&
         !ops::SkipIds(*namesystem_, options_.name_dir + " is a copy of the directory it was")
              .ok()) {
       return;  // a full disk
     }
     namesystem_->log().WhenSynced([this] {
-      background_.Post([dir = options_.name_dir] {
-        const Status noted = NoteOrigin(dir);
-        if (!noted.ok()) LOG_WARN("the next start takes this directory for a copy: {}", noted);
+      background_.Post([dirs = mirror_->ActiveDirs()] {
+        for (const std::string& dir : dirs) {
+          const Status noted = NoteOrigin(dir);
+          if (!noted.ok()) LOG_WARN("the next start takes this directory for a copy: {}", noted);
+        }
       });
     });
+  }
+
+  // A copy may be only a move to another disk, so its tokens stay until DataNodes show that it is older.
+  void EndEarlierTokens() {
+    if (blocks_->HasNewerData())
+      last_ended_token_ = std::max(last_ended_token_, last_token_of_copy_);
+    if (last_ended_token_ == 0) return;
+    IgnoreError(ops::EndEarlierTokens(*namesystem_, last_ended_token_), "the next sweep does it");
   }
 
   Status StartRpc() {
@@ -491,7 +514,8 @@ class NamenodeServer::Parts final : public LogGate {
                             .role = role_in_pair(),
                             .health = health_.get(),
                             .namespace_info = storage_->info(),
-                            .name_dir = options_.name_dir,
+                            .name_dirs = options_.name_dirs,
+                            .active_name_dirs = [this] { return mirror_->ActiveDirs(); },
                             .rpc_address = options_.rpc_address.ToString(),
                             .started_ms = started_ms_,
                             .load_ms = loaded_ms_ - started_ms_};
@@ -520,7 +544,9 @@ class NamenodeServer::Parts final : public LogGate {
   std::shared_ptr<ServerSecurity> security_;        // null without secure mode
   const Clock* const clock_ = Clock::Real();
   Origin origin_ = Origin::kSame;  // of the name directory, until the first turn
-  Status first_step_;              // how a single NameNode has fared at becoming active
+  int32_t last_ended_token_ = 0;   // These two change on the role's thread.
+  int32_t last_token_of_copy_ = 0;
+  Status first_step_;  // how a single NameNode has fared at becoming active
   Notification first_step_ended_;
   bool stopped_ = false;
   std::atomic<bool> ending_{false};  // what goes wrong from here on is no matter
@@ -539,6 +565,7 @@ class NamenodeServer::Parts final : public LogGate {
   GroupMapping groups_;
   MetricsRegistry registry_;
   std::unique_ptr<StorageDir> storage_;
+  std::unique_ptr<NameDirMirror> mirror_;
   DatanodeManager datanodes_;
   std::unique_ptr<DatanodeLink> link_;
   std::unique_ptr<BlockManager> blocks_;

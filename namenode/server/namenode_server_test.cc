@@ -123,16 +123,6 @@ TEST_F(NamenodeServerTest, NamesThePortThatIsTakenAndStartsAgainOnceItIsFree) {
   EXPECT_OK(Start());
 }
 
-// As the site files of clusters with a mirrored image have it.
-TEST_F(NamenodeServerTest, OfSeveralNameDirectoriesTheFirstIsUsed) {
-  Format();
-  conf_.Set("dfs.namenode.name.dir",
-            "file://" + dir_.File("name") + ",file://" + dir_.File("copy"));
-  conf_.Set("dfs.namenode.edits.dir", dir_.File("edits"));
-  EXPECT_OK(Start());
-  EXPECT_FALSE(std::filesystem::exists(dir_.File("copy")));
-}
-
 TEST_F(NamenodeServerTest, BadConfigurationIsOneLineThatNamesTheKey) {
   conf_.Set("fs.defaultFS", "file:///");
   EXPECT_THAT(Start().status().message(), HasSubstr("fs.defaultFS"));

@@ -114,8 +114,8 @@ StatusOr<int64_t> CopyEdits(const StorageDir& storage, const ImageTag& tag,
 }  // namespace
 
 StatusOr<OpenedJournal> OpenJournal(const NamenodeOptions& options, const StorageDir& storage,
-                                    const ClusterSecret& secret, const Clock* clock, Timer* timer,
-                                    Executor* disk) {
+                                    Env* env, const ClusterSecret& secret, const Clock* clock,
+                                    Timer* timer, Executor* disk) {
   OpenedJournal opened;
   if (options.shared_edits.empty()) {
     if (Env::Posix()->Exists(HandedOver(storage))) {
@@ -124,7 +124,7 @@ StatusOr<OpenedJournal> OpenJournal(const NamenodeOptions& options, const Storag
                                      "): dfs.namenode.shared.edits.dir has to name them");
     }
     opened.journal = std::make_unique<journal::LocalJournal>(
-        journal::LocalJournalOptions{.dir = storage.edits_dir()}, Env::Posix(), disk);
+        journal::LocalJournalOptions{.dir = storage.edits_dir()}, env, disk);
     return opened;
   }
   ASSIGN_OR_RETURN(const journal::QuorumAddress address,

@@ -28,10 +28,10 @@ struct OpenedJournal {
   std::function<std::vector<journal::JournalStatus>()> statuses;  // null for a log in the directory
 };
 
-// `disk`: one thread, for the journal alone. Clock, timer and executor outlive the journal.
+// `disk`: one thread, for the journal alone. `env`, clock, timer and executor outlive the journal.
 StatusOr<OpenedJournal> OpenJournal(const NamenodeOptions& options, const StorageDir& storage,
-                                    const ClusterSecret& secret, const Clock* clock, Timer* timer,
-                                    Executor* disk);
+                                    Env* env, const ClusterSecret& secret, const Clock* clock,
+                                    Timer* timer, Executor* disk);
 
 // Fails unless all JournalNodes answer and are empty, and no other NameNode runs. Ok where the log is
 // not shared.

@@ -4,11 +4,11 @@
 #include <iostream>
 #include <string>
 
-#include "common/io/directory_mode.h"
 #include "journal/server/quorum_client.h"
 #include "namenode/edits/empty_edit.h"
 #include "namenode/namesystem/salvage.h"
 #include "namenode/server/ask_namenodes.h"
+#include "namenode/server/open_name_dirs.h"
 
 namespace tusk::namenode {
 namespace {
@@ -40,7 +40,9 @@ Status ReadSharedLog(const NamenodeOptions& options, Salvage* salvage) {
 
 }  // namespace
 
-Status RecoverNameDir(const NamenodeOptions& options, bool force) {
+Status RecoverNameDir(NamenodeOptions options, bool force) {
+  ASSIGN_OR_RETURN(const NewestNameDir newest, ChooseNameDir(options));
+  options.name_dir = newest.dir;
   const std::string& dir = options.name_dir;
   Salvage salvage(options.namesystem, Clock::Real(), Env::Posix(), dir);
   RETURN_IF_ERROR(salvage.Read());
@@ -71,9 +73,12 @@ Status RecoverNameDir(const NamenodeOptions& options, bool force) {
   std::fflush(stdout);
   if (!force && !Agrees()) return CancelledError("recovery cancelled, nothing was changed");
   ASSIGN_OR_RETURN(const std::string kept, salvage.Replace());
-  SetDirectoryMode(dir, options.name_dir_mode);
+  RETURN_IF_ERROR(MirrorNameDir(options).status());
   std::printf("Recovered up to edit %lld. The damaged files are in %s, and lost.txt there.\n",
               static_cast<long long>(salvage.last().value()), kept.c_str());
+  if (salvage.last_token() > 0) {
+    std::puts("Earlier logins and tokens have ended: `tusk users renew --all` writes new ones.");
+  }
   if (shared) {
     std::puts(
         "This namespace needs a new edit log: stop the JournalNodes, move their directories away, "

@@ -8,6 +8,6 @@ namespace tusk::namenode {
 
 // Says what of the name directory is lost, and puts a whole one in its place once whoever sits at
 // the terminal agrees; with `force` without asking. kCancelled when he does not.
-Status RecoverNameDir(const NamenodeOptions& options, bool force);
+Status RecoverNameDir(NamenodeOptions options, bool force);
 
 }  // namespace tusk::namenode

@@ -135,7 +135,9 @@ StatusOr<bool> RebuildForNameNodes(const Configuration& conf,
         "These did not answer and may have known more:%s. Their next start sets their "
         "images aside.\n",
         unheard.c_str());
-  std::puts("DataNodes keep the replicas of lost files until `hdfs dfsadmin -safemode forceExit`.");
+  std::puts(
+      "If files were lost, safe mode keeps their replicas until `hdfs dfsadmin -safemode "
+      "forceExit`.");
   return true;
 }
 

@@ -1,5 +1,7 @@
 #include "namenode/server/token_monitor.h"
 
+#include <utility>
+
 namespace tusk::namenode {
 namespace {
 
@@ -9,9 +11,10 @@ constexpr Duration kMaxRegistryAge = std::chrono::seconds(30);
 }  // namespace
 
 TokenMonitor::TokenMonitor(Namesystem* namesystem, const HaRole* role, Timer* timer,
-                           Executor* executor)
+                           Executor* executor, std::function<void()> before_sweep)
     : ns_(*namesystem),
       role_(*role),
+      before_sweep_(std::move(before_sweep)),
       last_current_(ns_.clock().Now() - kMaxRegistryAge),
       tick_(timer->Every(ops::TokenSweeper::kInterval,
                          [this, executor] { executor->Post(guard_.Wrap([this] { Tick(); })); })) {}
@@ -39,6 +42,7 @@ void TokenMonitor::Tick() {
   const bool active = role_.state() == RoleState::kActive;
   if (active || FollowsLog()) last_current_ = ns_.clock().Now();
   if (active) {
+    before_sweep_();
     sweeper_.Sweep(ns_);
   } else {
     sweeper_ = {};

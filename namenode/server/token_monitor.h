@@ -6,6 +6,7 @@
 #pragma once
 
 #include <atomic>
+#include <functional>
 
 #include "namenode/ha/ha_role.h"
 #include "namenode/namesystem/ops/token_ops.h"
@@ -14,7 +15,9 @@ namespace tusk::namenode {
 
 class TokenMonitor {
  public:
-  TokenMonitor(Namesystem* namesystem, const HaRole* role, Timer* timer, Executor* executor);
+  // `before_sweep` runs on the executor.
+  TokenMonitor(Namesystem* namesystem, const HaRole* role, Timer* timer, Executor* executor,
+               std::function<void()> before_sweep);
   void Stop();
 
   // The RegistryCheck of ServerSecurity. Only the active NameNode declares a token invalid, since
@@ -28,6 +31,7 @@ class TokenMonitor {
 
   Namesystem& ns_;
   const HaRole& role_;
+  const std::function<void()> before_sweep_;
 
   std::atomic<TimePoint> last_current_;  // when the registry was last known to be up to date
   ops::TokenSweeper sweeper_;            // on the executor

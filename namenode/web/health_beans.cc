@@ -95,7 +95,8 @@ std::string NameJournalStatus(const NamenodeView& view) {
     each += journal.in_trouble ? " (out of sync))" : ")";
   }
   const std::string manager =
-      names.empty() ? "FileJournalManager(root=" + view.name_dir + ")" : "QJM to [" + names + "]";
+      names.empty() ? "FileJournalManager(root=" + view.active_name_dirs().front() + ")"
+                    : "QJM to [" + names + "]";
   const std::string stream = (view.IsActive() ? "open for write" : "open for read") + each;
   Json journals = Json::Array();
   journals.Append(Json::Object(

@@ -31,12 +31,12 @@ StatusOr<NamespaceBackup> MakeBackup(const NamenodeView& view) {
     Notification made;
   };
   const auto making = std::make_shared<Making>();
-  view.namesystem->checkpoints().Backup(view.namespace_info,
-                                        JoinPath(view.name_dir, "backup.unfinished"),
-                                        [making](StatusOr<NamespaceBackup> result) {
-                                          making->backup = std::move(result);
-                                          making->made.Notify();
-                                        });
+  view.namesystem->checkpoints().Backup(
+      view.namespace_info, JoinPath(view.active_name_dirs().front(), "backup.unfinished"),
+      [making](StatusOr<NamespaceBackup> result) {
+        making->backup = std::move(result);
+        making->made.Notify();
+      });
   while (!making->made.WaitFor(std::chrono::seconds(1))) {
     if (!view.IsActive()) return not_active;
   }

@@ -99,6 +99,12 @@ bool NamenodeView::IsActive() const {
   return role == nullptr || role->state() == RoleState::kActive;
 }
 
+std::vector<std::string> NamenodeView::FailedNameDirs() const {
+  std::vector<std::string> failed = name_dirs;
+  for (const std::string& dir : active_name_dirs()) std::erase(failed, dir);
+  return failed;
+}
+
 bool NamenodeView::IsAlone() const {
   return health == nullptr || health->alone();
 }
@@ -150,10 +156,17 @@ void NamenodeBeans::AddInfo() {
                [view] { return NodesJson(view, DatanodeReportType::kEnteringMaintenance); });
   info.AddText("NodeUsage", [view] { return NodeUsageJson(view); });
   info.AddText("NameDirStatuses", [view] {
-    return Json::Object({{"active", Json::Object({{view.name_dir, "IMAGE_AND_EDITS"}})},
-                         {"failed", Json::Object()}})
+    const auto described = [](const std::vector<std::string>& dirs) {
+      Json object = Json::Object();
+      for (const std::string& dir : dirs) object.Set(dir, "IMAGE_AND_EDITS");
+      return object;
+    };
+    return Json::Object({{"active", described(view.active_name_dirs())},
+                         {"failed", described(view.FailedNameDirs())}})
         .Text();
   });
+  info.AddGauge("NumFailedNameDirs", "Name directories that have failed since the start",
+                [view] { return view.FailedNameDirs().size(); });
   info.AddText("NameJournalStatus", [view] { return NameJournalStatus(view); });
   info.AddText("JournalTransactionInfo", [view] {
     const NamesystemCounts counts = view.namesystem->Counts();

@@ -30,6 +30,10 @@ Html Alerts(const NamenodeView& view) {
       alerts += HtmlAlert(trouble.ToString());
     }
   }
+  for (const std::string& dir : view.FailedNameDirs()) {
+    alerts += HtmlAlert("The name directory " + dir +
+                        " has failed: repair it, and restart the NameNode.");
+  }
   if (const int64_t missing = view.blocks->Stats().missing_blocks; missing > 0) {
     alerts +=
         HtmlAlert(Markup("Blocks without any replica: {}. <code>hdfs fsck / "

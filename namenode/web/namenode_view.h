@@ -2,7 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
+#include <vector>
 
 #include "common/base/clock.h"
 #include "common/protocol/datanode_protocol.h"
@@ -32,14 +34,16 @@ struct NamenodeView {
   const HaRole* role = nullptr;           // null: there is no other NameNode
   const HealthMonitor* health = nullptr;  // null: there are no JournalNodes and no other NameNode
   NamespaceInfo namespace_info;
-  std::string name_dir;
-  std::string rpc_address;  // "host:port" as clients know it
+  std::vector<std::string> name_dirs;
+  std::function<std::vector<std::string>()> active_name_dirs;  // those that have not failed
+  std::string rpc_address;                                     // "host:port" as clients know it
   int64_t started_ms = 0;
   int64_t load_ms = 0;  // image and edits
 
   bool IsActive() const;
   // Whether the NameNode has its log for itself, so that its role never changes.
   bool IsAlone() const;
+  std::vector<std::string> FailedNameDirs() const;
   // As Hadoop's tools print it.
   const char* State() const { return IsActive() ? "active" : "standby"; }
 };

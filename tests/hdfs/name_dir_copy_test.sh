@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A NameNode whose directory was put back from an older copy: DataNodes, who obey only the newest turn, obey it
-# again. The replicas of files that it does not know stay on the DataNodes until they are released, and no new
+# again. The replicas of files that it does not know keep it in safe mode until they are released, and no new
 # file gets an id of theirs. The old copy may come back twice.
 # TIMEOUT: 180 s
 . "$(dirname "$0")/../lib/cluster.sh"
@@ -42,30 +42,25 @@ eventually 20 there_are "$newer" 2
 put_back_copy
 eventually 20 test "$(printf '%s\n' 5 "$(epoch)" | sort -n | tail -n 1)" != 5
 expect_equal "$(tusk dfs -cat /file | tail -n 1)" 1000
-seq 3000 | tusk dfs -put - /third
-third=$(block_of /third)
-# DataNodes reconnect for the new epoch. One that was away during the write gets its replica later.
-eventually 20 there_are "$third" 2
-[ "${third##*_}" -gt "${newer##*_}" ] || fail "$third has a generation stamp that $newer may have"
 bytes=$(seq 2000 | wc -c)
 both_are_held() { [ "$(held_back)" = $((2 * bytes)) ]; }
-eventually 30 both_are_held
-
-# Once more: now /third is unknown too, and only an order of the NameNode removes a replica.
+is_kept() {
+  eventually 30 both_are_held
+  expect_failure tusk dfs -mkdir /too-early
+  expect_contains "$failure" "safe mode"
+  expect_equal "$(replicas "$old") $(replicas "$newer")" "2 2"
+}
+is_kept
 put_back_copy
-seq 4000 | tusk dfs -put - /fourth
-bytes=$((bytes + $(seq 3000 | wc -c)))
-eventually 30 both_are_held
-expect_equal "$(replicas "$old")" 2
-tusk dfs -setrep 1 /file >/dev/null
-eventually 20 there_are "$old" 1
+is_kept
 restart_namenode
-eventually 30 both_are_held
-expect_equal "$(replicas "$newer") $(replicas "$third")" "2 2" "replicas of files that are not known"
+is_kept
 
 tusk dfsadmin -safemode forceExit >/dev/null
 eventually 30 there_are "$newer" 0
-eventually 30 there_are "$third" 0
 expect_equal "$(held_back)" ""
-expect_equal "$(tusk dfs -cat /fourth | tail -n 1)" 4000
+seq 3000 | tusk dfs -put - /third
+third=$(block_of /third)
+[ "${third##*_}" -gt "${newer##*_}" ] || fail "$third has a generation stamp that $newer may have"
+expect_equal "$(tusk dfs -cat /third | tail -n 1)" 3000
 expect_equal "$(tusk dfs -cat /file | tail -n 1)" 1000

@@ -80,9 +80,14 @@ rm -r "${folder[1]}" "$cluster"/journal?
 cp -a "$scratch"/copy/* "$cluster"
 for name in journalnode-jn{1,2,3} namenode-nn1 datanode-127.0.10.1; do tusk chaos heal "$name" >/dev/null; done
 eventually 30 is_active 1
+holds_newer_data() { [[ $(tusk dfsadmin -report) == *"Forcing exit"* ]]; }
+eventually 30 holds_newer_data
+refused "safe mode" tusk dfs -mkdir /too-early
+start
+expect_contains "$(tusk dfsadmin -safemode leave 2>&1)" "Safe mode is ON"
+tusk dfsadmin -safemode forceExit >/dev/null
 for k in 1 2 3 4; do seq 4000 | tusk dfs -put - "/again$k"; done
 [ "$(block_of /again1 | tr -dc 0-9)" -gt "${forgotten#blk_}" ] || fail "the id of $forgotten may be given out again"
-start
 eventually 30 hand_over 2
 expect_equal "$(tusk dfs -cat /again4 | tail -n 1)" 4000
 expect_failure tusk dfs -test -e /forgotten

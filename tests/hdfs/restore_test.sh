@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A backup of a running NameNode, and the way back onto an empty machine: old files are whole, the replicas of
-# files written since stay on the DataNodes until they are released, new files get ids of their own.
+# files written since keep it in safe mode until they are released, new files get ids of their own.
 # TIMEOUT: 180 s
 . "$(dirname "$0")/../lib/cluster.sh"
 injects_faults
@@ -56,15 +56,19 @@ tusk dfs -test -d /busy3
 expect_failure tusk dfs -test -e /newer
 # It was appended to since. As far as the backup knows it, it can be read.
 expect_equal "$(tusk dfs -cat /longer | tail -n 1)" 500
-seq 3000 | tusk dfs -put - /third
-third=$(block_of /third)
-[ "${third##*_}" -gt "${newer##*_}" ] || fail "$third has a generation stamp that $newer may have"
 something_is_held() { [ -n "$(held_back)" ]; }
 eventually 30 something_is_held
+expect_contains "$(tusk dfsadmin -safemode leave 2>&1)" "Safe mode is ON"
+expect_failure tusk dfs -mkdir /too-early
+expect_contains "$failure" "safe mode"
 expect_equal "$(replicas "$newer")" 2
 expect_contains "$(tusk doctor || true)" "its namespace is older"
 
-tusk dfsadmin -safemode forceExit >/dev/null
+expect_equal "$(tusk dfsadmin -safemode forceExit)" "Safe mode is OFF"
+seq 3000 | tusk dfs -put - /third
+third=$(block_of /third)
+[ "${third##*_}" -gt "${newer##*_}" ] || fail "$third has a generation stamp that $newer may have"
 eventually 30 there_are "$newer" 0
+expect_equal "$(tusk dfs -cat /longer | tail -n 1)" 500
 expect_equal "$(tusk dfs -cat /third | tail -n 1)" 3000
 expect_equal "$(tusk dfs -cat /old | tail -n 1)" 1000

@@ -246,12 +246,14 @@ class OperatorRun final : public SimRun {
           goal.reset();
         }
         if (!stuck_[i]) pair_[i]->Start();
-        // An old namespace waits in vain for the blocks of files that were deleted since.
-        if (copied_back_ && rounds % 20 == 19 && pair_[i]->up()) {
+        // An old namespace waits in vain for the blocks of files that were deleted since, and stays in
+        // safe mode while DataNodes have newer ones.
+        if (rounds % 20 == 19 && pair_[i]->up() &&
+            (copied_back_ || pair_[i]->namesystem()->blocks().HasNewerData())) {
           const namenode::Caller superuser{.user = {.name = "hdfs"}};
-          CHECK(
-              namenode::ops::SetSafeMode(*pair_[i]->namesystem(), superuser, SafeModeAction::kLeave)
-                  .ok());
+          CHECK(namenode::ops::SetSafeMode(*pair_[i]->namesystem(), superuser,
+                                           SafeModeAction::kForceExit)
+                    .ok());
         }
       }
       if (!active.has_value() || !pair_[1 - *active]->up()) {

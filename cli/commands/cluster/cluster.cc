@@ -127,11 +127,22 @@ bool HasOwnLog(const ClusterPaths& paths) {
   return IsEmptyFolder(paths.second_name_dir) || (edits.ok() && !edits->empty());
 }
 
+// A -D may give a single NameNode other folders, and several.
+std::vector<std::string> NameFolders(const ClusterOptions& options, const DaemonSpec& namenode) {
+  std::vector<std::string> folders = {namenode.folder};
+  for (const auto& [key, value] : options.overrides) {
+    if (options.ha || key != keys::kNameDirs.name) continue;
+    for (const std::string& entry : SplitList(value))
+      folders.push_back(ParseUri(entry).value_or(UriParts()).path);
+  }
+  return folders;
+}
+
 // Makes the folder of a NameNode that is about to start what it has to be.
 Status PrepareNameNode(const ClusterOptions& options, const DaemonSpec& namenode) {
   const ClusterPaths paths(options.dir);
   const bool is_second = namenode.folder == paths.second_name_dir;
-  if (IsEmptyFolder(namenode.folder)) {
+  if (std::ranges::all_of(NameFolders(options, namenode), IsEmptyFolder)) {
     if (is_second || FirstNeedsSecond(options)) {
       return RunNameNode(options, namenode, {"-bootstrapStandby", "-nonInteractive"});
     }

@@ -227,6 +227,13 @@ Status ClusterProbe::CheckWrite() {
                stderr);
     return Status::Ok();
   }
+  if (written.message().find("generation stamps in future") != std::string::npos) {
+    std::fputs(
+        "The DFS is in safe mode, since the workers hold data that is newer than the namespace: "
+        "restore a newer one, or delete that data with `hdfs dfsadmin -safemode forceExit`.\n",
+        stderr);
+    return Status::Ok();
+  }
   const auto deleted = fs->Delete(path, false);
   if (!written.ok() && deleted.ok() && NoWorkerTakesABlock(fs.get())) {
     std::fputs(

@@ -117,6 +117,8 @@ Status ChangeSafeMode(const Target& target, const std::string& word) {
   }
   std::printf("Safe mode is %s%s%s\n", on ? "ON" : "OFF", target.address.empty() ? "" : " in ",
               target.address.c_str());
+  if (on && word == "leave")
+    std::fputs("safemode: it cannot be left yet; `tusk doctor` says why\n", stderr);
   return Status::Ok();
 }
 

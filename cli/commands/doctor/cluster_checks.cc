@@ -94,12 +94,13 @@ Status CheckDfs(const Configuration& conf, std::vector<Daemon>* daemons, Finding
   }
   if (stats.blocks_in_future > 0) {
     findings->Problem(
-        "DataNodes hold replicas of files that the NameNode does not know: its namespace is older",
+        "DataNodes hold replicas of files that the NameNode does not know: its namespace is older, "
+        "so it stays in safe mode",
         "restore a newer one if there is any; else `hdfs dfsadmin -safemode forceExit` deletes "
         "them");
   }
   ASSIGN_OR_RETURN(const bool safe, dfs->protocol()->SetSafeMode(SafeModeAction::kGet, false));
-  if (safe) {
+  if (safe && stats.blocks_in_future == 0) {
     findings->Problem(
         "the NameNode is in safe mode",
         "start the missing DataNodes, free space on its disk, or `hdfs dfsadmin -safemode leave`");
@@ -340,6 +341,10 @@ void JudgeDaemon(const DaemonAnswer& answer, Findings* findings) {
     findings->Note("the DataNodes are not balanced, and no block can be moved",
                    "unless the blocks are new or the balancer's bandwidth is 0, a worker or a rack "
                    "needs more free space");
+  }
+  if (numbers["NumFailedNameDirs"] > 0) {
+    findings->Problem(who + " has a name directory that has failed",
+                      "its page names it: repair it, and restart the NameNode");
   }
   if (numbers["NumDrainingVolumes"] > 0) {
     findings->Note(who + " is emptying a disk",

@@ -43,6 +43,10 @@ StatusOr<bool> SetSafeMode(OpContext& ns, const Caller& caller, SafeModeAction a
     case SafeModeAction::kForceExit:
       RETURN_IF_ERROR(ns.CheckSuperuser(
           caller, action == SafeModeAction::kLeave ? "safemode_leave" : "safemode_force_exit"));
+      if (action == SafeModeAction::kLeave && ns.blocks().HasNewerData()) {
+        LOG_WARN("safe mode is not left: {}", ns.blocks().SafeModeTip());
+        break;
+      }
       {
         WriterLock lock(ns.mu);
         ns.blocks().LeaveSafeMode();
@@ -50,8 +54,8 @@ StatusOr<bool> SetSafeMode(OpContext& ns, const Caller& caller, SafeModeAction a
       LogSafeMode(ns, /*always=*/true);
       LOG_INFO("safe mode left by={}", caller.user.name);
       ns.leases().RenewAll();
-      // A standby is told too, and finds the release in the log.
-      if (action == SafeModeAction::kForceExit && ns.may_append()) {
+      // A standby is told too, and finds the release in the log. Data that nobody has reported yet stays.
+      if (action == SafeModeAction::kForceExit && ns.may_append() && ns.blocks().HasNewerData()) {
         RETURN_IF_ERROR(ReleaseReplicas(ns));
       }
       break;

@@ -5,6 +5,7 @@
 #include <limits>
 #include <set>
 
+#include "common/base/log.h"
 #include "common/security/browser_token.h"
 #include "namenode/namesystem/arguments.h"
 #include "namenode/namesystem/ops/edit_parts.h"
@@ -199,6 +200,29 @@ StatusOr<std::vector<StoredToken>> RevokeUser(OpContext& ns, const std::string& 
   edits::ChangeTokens change;
   if (!ns.tokens().IsRevoked(user)) change.set_revoked_user(user);
   return LogTokenRemoval(ns, is_theirs, change);
+}
+
+Status EndEarlierTokens(OpContext& ns, int32_t last_sequence) {
+  WriterLock lock(ns.mu);
+  const std::vector<StoredToken> earlier = ns.tokens().Select(
+      [&](const StoredToken& token) { return token.claims.sequence <= last_sequence; });
+  if (earlier.empty()) return Status::Ok();
+  for (StoredToken token : earlier) {
+    edits::ChangeTokens change;
+    change.add_removed(token.claims.sequence);
+    if (token.purpose == TokenPurpose::kUser && token.IsLive(ns.NowMs())) {
+      token.claims.sequence = ns.tokens().last_sequence() + 1;
+      token.claims.issued_ms = ns.NowMs();
+      token.label = "ended-by-restore";
+      *change.mutable_put() = ToTokenEntry(token);
+    }
+    RETURN_IF_ERROR(LogTokenChange(ns, change));
+  }
+  LOG_WARN(
+      "{} tokens have ended, since this namespace may have lost revocations: `tusk users renew "
+      "--all` writes new login files",
+      earlier.size());
+  return Status::Ok();
 }
 
 void TokenSweeper::Sweep(OpContext& ns) {

@@ -40,6 +40,10 @@ StatusOr<std::vector<StoredToken>> RevokeTokens(OpContext& ns, const TokenRegist
 StatusOr<std::vector<StoredToken>> RevokeUser(OpContext& ns, const std::string& user)
     EXCLUDES(ns.mu);
 
+// Ends the tokens up to `last_sequence`, for a namespace that may have lost revocations. A user's login
+// file leaves an entry for which nobody has a token, so that `tusk users renew --all` knows who had one.
+Status EndEarlierTokens(OpContext& ns, int32_t last_sequence) EXCLUDES(ns.mu);
+
 // Suspends the jobs' tokens that nobody renews, and purges the tokens that can no longer be used.
 //
 // It counts the sweeps that found a job's token overdue, rather than the time. So the ResourceManager has

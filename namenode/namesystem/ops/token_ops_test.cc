@@ -45,6 +45,22 @@ class TokenOpsTest : public NamesystemTest {
   ops::TokenSweeper sweeper_;
 };
 
+TEST_F(TokenOpsTest, TokensFromBeforeARestoreEndOnceAndLaterOnesStay) {
+  ASSERT_OK_AND_ASSIGN(const TokenClaims login, Issue("alice"));
+  ASSERT_OK_AND_ASSIGN(const TokenClaims job, Issue("alice", TokenPurpose::kJob));
+  ASSERT_OK(ops::EndEarlierTokens(*ns_, job.sequence));
+  ASSERT_OK_AND_ASSIGN(const TokenClaims later, Issue("bob"));
+  RestartFromImage();
+  ASSERT_OK(ops::EndEarlierTokens(*ns_, job.sequence));
+  EXPECT_THAT(Validity(login), MessageContains("was revoked"));
+  EXPECT_THAT(Validity(job), MessageContains("was revoked"));
+  EXPECT_OK(Validity(later));
+  const std::vector<StoredToken> of_alice =
+      ns_->tokens().Select([](const StoredToken& token) { return token.claims.owner == "alice"; });
+  ASSERT_EQ(of_alice.size(), 1);
+  EXPECT_EQ(of_alice[0].expires_ms, login.max_ms);
+}
+
 TEST_F(TokenOpsTest, ABrowsersTokenEndsAloneOrWithItsParent) {
   ASSERT_OK_AND_ASSIGN(const TokenClaims parent, Issue("alice"));
   const auto log_in = [&] {
