@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The five commands of docs/operations/class.md. node1 is the master, node2 a worker without systemd, and node3 the
 # students' machine. Each has an overlay of this machine's system. With TUSK_DEEP=1, Tusk comes from the wheel.
-# The arguments, such as --encrypt, are for the master.
+# The arguments, such as --encrypt, are for the master, which otherwise begins without encryption.
 # TIMEOUT: 300 s
 . "$(dirname "$0")/../lib/cluster.sh"
 . "$(dirname "$0")/../lib/class.sh"
@@ -20,7 +20,7 @@ show_logs() {
 at_finish=(show_logs "${at_finish[@]}")
 
 echo "the master"
-said=$(as_root node1 "umask 077; tusk setup master --workers 1 $*")
+said=$(as_root node1 "umask 077; tusk setup master --workers 1 --no-encrypt $*")
 expect_contains "$said" "sudo tusk setup worker 10.77.0.1"
 code=${said##* }
 as_root node1 'test -e /etc/systemd/system/multi-user.target.wants/tusk-namenode.service'

@@ -102,7 +102,7 @@ print(sc.range(1).map(can_read_note).first(), sc.applicationId)
 END
 
 echo "the first term"
-quietly on_master 'tusk setup master --workers 1 --encrypt'
+quietly on_master 'tusk setup master --workers 1'
 printf '%s\n' Name,Email 'Ann Lee,ann@uni.example' 'Kim Park,kim@one.example' >"$shelf/autumn.csv"
 quietly on_master 'tusk users add autumn.csv; tusk users add tutor --role assistant'
 for name in ann kim; do
@@ -134,6 +134,10 @@ refused "is damaged" on_master 'head -c -4 master.tar.gz >short.tar.gz; tusk set
 on_master 'test ! -e /etc/tusk'
 quietly on_master 'tusk setup restore master.tar.gz; test -s /etc/racks'
 refused "holds a namespace" on_master 'tusk setup restore master.tar.gz'
+refused revoked as_student kim 'hdfs dfs -ls'
+expect_contains "$(on_master 'tusk users list')" "no valid login file"
+quietly on_master 'tusk users renew --all'
+for name in ann kim; do log_in $name; done
 wait_for_worker
 expect_equal "$(read_by_curl kim 10.77.0.1 /user/kim/week1/text)" "to be or not to be"
 work ann week9

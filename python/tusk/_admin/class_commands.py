@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from argparse import ArgumentParser, ArgumentTypeError, Namespace
+from argparse import ArgumentParser, ArgumentTypeError, BooleanOptionalAction, Namespace
 from collections.abc import Callable
 from pathlib import Path
 
@@ -61,8 +61,9 @@ def _declare_setup_actions(parser: ArgumentParser) -> None:
     codes = actions.add_parser("codes", help="print more join codes")
     codes.add_argument("count", metavar="N", nargs="?", type=_count, default=1)
     secure = actions.add_parser("secure", help="secure an existing cluster's site files", description=_SECURE_STEPS)
+    master.add_argument("--encrypt", action=BooleanOptionalAction, help="encrypt the traffic; a new cluster's default")
+    secure.add_argument("--encrypt", action="store_true", help="also encrypt the traffic")
     for action in (master, secure):
-        action.add_argument("--encrypt", action="store_true", help="also encrypt the traffic")
         action.add_argument(
             "--names",
             metavar="LIST",

@@ -105,7 +105,7 @@ def _outcome(person: Person, record: Record, is_same: bool) -> _Outcome:
                 f"give the new person another name, or `--same {name}` if only the address has changed"
             )
         return _Outcome.DISPUTED
-    if name in record.logins:
+    if name in record.logins and record.logins[name].is_usable():
         return _Outcome.ENROLLED
     if is_other:
         return _Outcome.SUCCEEDS

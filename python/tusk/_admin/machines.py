@@ -28,6 +28,7 @@ _MAX_SKEW_SECONDS = 240  # At five minutes, daemons refuse each other's calls.
 _MACHINES_KEYS = re.compile(
     r"\w+\.(datanode|nodemanager|journalnode|tls|log|cluster\.secret)\..*|.*\.ha\.(namenode\.)?id"
 )
+_NAME_FOLDER_KEYS = ("dfs.namenode.name.dir", "dfs.namenode.edits.dir")
 _PLAIN_HOST = re.compile(r"[a-z0-9_-]+(\.[a-z0-9_-]+)*")
 # These are set unless the operator has set them.
 _MASTERS_DEFAULTS = {
@@ -45,7 +46,7 @@ _MASTERS_DEFAULTS = {
 def set_up_master(
     address: str | None,
     workers: int | None = None,
-    encrypt: bool = False,
+    encrypt: bool | None = None,
     further_names: Sequence[str] = (),
     new_secret: bool = False,
 ) -> None:
@@ -56,6 +57,11 @@ def set_up_master(
     keys = {key: value for key, value in _MASTERS_DEFAULTS.items() if key not in existing}
     keys.update(address_keys(address))
     is_new = _needs_formatting()
+    if encrypt is False and HERE.is_on("tusk.security.encryption"):
+        raise ValueError("this cluster encrypts its traffic, and --no-encrypt is only for a new one: leave it out")
+    if encrypt is None:
+        # An existing cluster's workers and logins would stop working. One whose first setup broke off has none.
+        encrypt = is_new or not (HERE.is_on("tusk.security.enabled") or _has_run())
     if is_new:
         workers = workers or _USUAL_REPLICATION
         keys["dfs.replication"] = str(min(workers, _USUAL_REPLICATION))
@@ -137,18 +143,26 @@ def address_keys(address: str | None) -> dict[str, str]:
     return {"fs.defaultFS": f"hdfs://{address}:{configured.port or 8020}", "yarn.resourcemanager.hostname": address}
 
 
-def name_folder() -> Path:
-    first = HERE.setting("dfs.namenode.name.dir").split(",")[0]
-    return Path(urlsplit(first).path)
+def name_folders() -> list[Path]:
+    entries = [entry.strip() for key in _NAME_FOLDER_KEYS for entry in HERE.setting(key).split(",")]
+    return list(dict.fromkeys(Path(urlsplit(entry).path) for entry in entries if entry))
+
+
+def folders_with_namespace() -> list[Path]:
+    return [folder for folder in name_folders() if (folder / "current").exists()]
 
 
 def has_namespace() -> bool:
-    return (name_folder() / "current").exists()
+    return bool(folders_with_namespace())
+
+
+def _has_run() -> bool:
+    return any(any((folder / "current").glob("edits*/*")) for folder in folders_with_namespace())
 
 
 def state_folders() -> list[Path]:
     """Returns where a master's daemons keep what they know."""
-    return [name_folder(), *filter(Path.is_absolute, [Path(HERE.setting("tusk.resourcemanager.state.dir"))])]
+    return [*name_folders(), *filter(Path.is_absolute, [Path(HERE.setting("tusk.resourcemanager.state.dir"))])]
 
 
 def check_single_namenode() -> None:
@@ -230,7 +244,7 @@ def _needs_formatting() -> bool:
         return False
     if HERE.is_on("tusk.security.enabled"):
         raise ValueError(
-            f"this machine belongs to a cluster, but {name_folder()} is empty: mount its disk, or run "
+            f"this machine belongs to a cluster, but {name_folders()[0]} is empty: mount its disk, or run "
             "`sudo tusk setup restore BACKUP`; for a new cluster, run `sudo tusk setup undo` first"
         )
     return True

@@ -80,7 +80,9 @@ def restore(source: Path, address: str | None) -> None:
             os.chown(path, *services.account_ids())
         _restore_namespace(namespace, address)
     machines.set_up_master(address)
-    print(f"It is as it was on {backup.made}. Logins issued since do not work, and those ended since work again.")
+    print(f"It is as it was on {backup.made}, but all logins have ended. Revoke again whoever was revoked since.")
+    print("Then `sudo tusk users renew --all` writes new login files.")
+    print("If the workers hold newer data, the DFS stays in safe mode, and `sudo tusk doctor` says how to go on.")
     print("If this machine was a worker too, run `sudo tusk setup worker`.")
 
 
@@ -175,7 +177,7 @@ def _check_machine(backup: _Backup) -> bool:
         return False
     if machines.has_namespace():
         raise ValueError(
-            f"{machines.name_folder()} holds a namespace: stop the daemons and move that folder away, "
+            f"{machines.folders_with_namespace()[0]} holds a namespace: stop the daemons and move that folder away, "
             "or run `sudo tusk setup undo` if this machine's cluster is not needed"
         )
     if not HERE.is_on("tusk.security.enabled"):

@@ -11,6 +11,7 @@ from tusk._admin import machines, services, site_files, terminal
 
 _FOLDER_KEYS = (
     "dfs.namenode.name.dir",
+    "dfs.namenode.edits.dir",
     "dfs.datanode.data.dir",
     "dfs.journalnode.edits.dir",
     "yarn.nodemanager.local-dirs",

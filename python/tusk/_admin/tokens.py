@@ -14,6 +14,12 @@ class Token(NamedTuple):
     purpose: str
     expiry_date: str
     expiry_time: str
+    expiry_zone: str
+    label: str = ""
+
+    def is_usable(self) -> bool:
+        """After a restore, the NameNode lists a login that has ended only so that it can be renewed."""
+        return self.label != "ended-by-restore"
 
     def seconds_left(self) -> int:
         expiry = time.strptime(f"{self.expiry_date} {self.expiry_time}", "%Y-%m-%d %H:%M:%S")
@@ -26,9 +32,9 @@ def valid(cluster: Cluster) -> list[Token]:
 
 
 def last_logins(cluster: Cluster) -> dict[str, Token]:
-    """Returns the token that expires last, of each user who has a valid login file."""
+    """Returns the token that expires last, of each user who has a valid login file or had one before a restore."""
     logins = [token for token in valid(cluster) if token.purpose == "user"]
-    return {token.user: token for token in sorted(logins, key=Token.seconds_left)}
+    return {token.user: token for token in sorted(logins, key=lambda token: (token.is_usable(), token.seconds_left()))}
 
 
 def revoked_users(cluster: Cluster) -> set[str]:

@@ -61,7 +61,7 @@ def print_list(cluster: Cluster) -> None:
     record = Record(cluster)
     states = dict.fromkeys(record.members(), "has no home and no valid login file")
     states.update(dict.fromkeys(_with_personal_homes(cluster, record), "has a home, but no valid login file"))
-    states.update({name: f"until {token.expiry_date}" for name, token in record.logins.items()})
+    states.update({name: f"until {token.expiry_date}" for name, token in record.logins.items() if token.is_usable()})
     states.update({name: "revoked" for name in record.revoked if not record.is_removed(name)})
     for name, state in sorted(states.items()):
         entry = record.entries.get(name)
