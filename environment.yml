@@ -34,6 +34,7 @@ dependencies:
   - pugixml
   - nlohmann_json
   - re2
+  - pcre2-static
   # tests
   - gtest
   - gmock

@@ -34,6 +34,8 @@ tusk_import_library(zstdlib zstd.h zstd)
 tusk_import_library(snappylib snappy.h snappy)
 tusk_import_library(bzip2 bzlib.h bz2)
 tusk_import_library(re2lib re2/re2.h re2)
+# The archive, so that the kernels need no library beside them. Its code is position-independent.
+tusk_import_library(pcre2 pcre2.h libpcre2-32.a)
 tusk_import_library(xxhash xxhash.h xxhash)
 
 # Each shared library slows the start of a command, so programs take Boost.Filesystem's archive. Its

@@ -1,8 +1,8 @@
 tusk_library(kernels SRCS avro.cc capitals.cc columns.cc csv_reader.cc csv_tokenizer.cc csv_writer.cc digits.cc draws.cc
                           formatter.cc hashes.cc json_paths.cc json_reader.cc json_sampler.cc json_scanner.cc
-                          json_spelling.cc json_writer.cc lines.cc regex_functions.cc regex_matcher.cc times.cc urls.cc
+                          json_spelling.cc json_writer.cc lines.cc regex_functions.cc times.cc urls.cc
                           values.cc variant_writer.cc variants.cc
-             DEPS Boost::headers)
+             DEPS Boost::headers common_regex)
 target_include_directories(kernels SYSTEM PRIVATE ${xxhash_INCLUDE})
 
 # What Python loads. It carries the little that it needs of the C++ library, since Python may have loaded an older one.

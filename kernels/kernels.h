@@ -41,7 +41,8 @@ class Options {
   std::map<std::string_view, List> lists_;
 };
 
-// Words for the user, or empty. It is no Status, so that this library needs no other.
+// Words for the user, or empty. It is no Status, so that this library needs no other. The words name
+// what is not supported, unless they begin with Spark's condition of an error in brackets, or with [].
 using Failure = std::optional<std::string>;
 using Kernel = Failure(const Column& input, const Options& options, Builder* out);
 
@@ -125,17 +126,26 @@ Kernel ParseUrls;
 // each word. It declines a text that needs an empty one.
 Kernel CapitalizeWords;
 
-// These take strings and the options of RegexMatcher, and decline where that gives up.
+// These take structs whose first field is a text. Java's `pattern` and the other arguments are
+// further fields or options, and a null among them gives null. With `whole`, only all of the text
+// can match.
+// To struct<groups: int32, min_length: int32, plain: string, condition: string>. The last two are
+// those of common/regex/plain_patterns.h.
+Kernel DescribeRegex;
 // To the position of the first match, from 1, or to 0.
 Kernel LocateMatch;
+// To the number of matches.
+Kernel CountMatches;
 // To the `group` of the first match, or to an empty string.
 Kernel ExtractMatch;
 // To list<string> of the `group` of each match.
 Kernel ExtractMatches;
-// Each match is replaced by `literals`, with one of the `groups` (a digit) between each two.
+// To list<string> of all groups of the first match, or to null.
+Kernel ExtractGroups;
+// Each match gets Java's `replacement`. The option `position` is the character to begin at, from 1.
 Kernel ReplaceMatches;
 // To list<string> of at most `limit` parts, if that is positive. An empty match at the start does
-// not count, nor with `skips_end` one at the end.
+// not count, nor one of the empty pattern at the end.
 Kernel SplitAtMatches;
 
 }  // namespace tusk::kernels

@@ -27,7 +27,7 @@ packages=(
   # network and security
   libssl-dev libboost-dev libboost-filesystem-dev
   # text, logs, configuration
-  libspdlog-dev libpugixml-dev nlohmann-json3-dev libre2-dev
+  libspdlog-dev libpugixml-dev nlohmann-json3-dev libre2-dev libpcre2-dev
   # the build fetches cloudpickle and PySpark's client with these
   python3-pip ca-certificates
 )

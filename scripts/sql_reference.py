@@ -66,8 +66,7 @@ PAGE = """\
 ## Refused functions
 `*` stands for any ending: {refused}.
 
-Also refused are `aes_encrypt` of a column, sketches over a sliding frame, and rare regular expressions, such as a look-behind of
-varying length.
+Also refused are `aes_encrypt` of a column, sketches over a sliding frame, and [a few regular expressions](regex.md).
 
 ## Keys
 {keys}

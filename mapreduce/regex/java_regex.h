@@ -1,6 +1,6 @@
-// Regular expressions in Java's syntax, as far as RE2 gives them the same meaning.
+// Java's regular expressions for programs that link libtusk.
 //
-// Threads: thread-safe.
+// Threads: one at a time, and so for all copies together.
 #pragma once
 
 #include <memory>
@@ -11,24 +11,23 @@
 #include "common/base/macros.h"
 #include "common/base/status.h"
 
-namespace re2 {
-class RE2;
+namespace tusk::regex {
+class Matcher;
 }
 
 namespace tusk::mapreduce {
 
 class TUSK_EXPORT JavaRegex {
  public:
-  // `group` selects the part of each match that FindAll returns; 0 is the whole match. Lookaround,
-  // backreferences, possessive quantifiers and nested character classes are refused.
+  // `group` selects the part of each match that FindAll returns; 0 is the whole match.
   static StatusOr<JavaRegex> Compile(const std::string& pattern, int group);
 
   // Returns what repeated calls of Matcher.find give, as views into `text`. A match in which the group
-  // took no part is left out.
-  std::vector<std::string_view> FindAll(std::string_view text) const;
+  // took no part is left out. Throws a std::runtime_error if the search backtracks too much.
+  std::vector<std::string_view> FindAll(std::string_view text);
 
  private:
-  std::shared_ptr<const re2::RE2> regex_;
+  std::shared_ptr<regex::Matcher> matcher_;
   int group_ = 0;
 };
 

@@ -117,26 +117,32 @@ void TryAvro(const Array& texts, std::string_view record) {
   }
 }
 
-void TryFunctions(const Array& texts) {
-  // (?<=a)([^,]*)\1|\b, as regex_programs.py compiles it.
-  Options regex = Listed("sets", {"97 97", "0 43 45 1114111"});
-  regex.Add("program",
-            "3 1 10 0 12 5 1 0 11 1 0 0 1 0 0 0 14 0 0 0 5 2 0 0 2 1 0 4294967295 5 3 0 0 "
-            "6 1 0 0 4 11 0 0 10 1 0 0 0 0 0 0");
-  regex.Add("group", "1");
-  regex.Add("groups", "0");
-  regex.Add("literals", "");
-  regex.Add("literals", "");
-  texts.Run(kernels::LocateMatch, kInt, regex);
-  texts.Run(kernels::ExtractMatches, kTexts, regex);
-  texts.Run(kernels::SplitAtMatches, kTexts, regex);
-  const Array replaced = texts.Run(kernels::ReplaceMatches, kText, regex);
-  const Column before = texts.column();
-  const Column after = replaced.column();
-  for (int64_t row = 0; row < before.size(); ++row) {
-    CHECK(after.IsNull(row) || after.Text(row) == before.Text(row));
+// The first piece is also a regular expression, and the last one a replacement.
+void TryRegex(const Input& input) {
+  Builder builder(kFound);
+  for (const Piece& piece : input) {
+    builder.child(0).AddText(
+        std::string_view(piece.bytes).substr(0, 12));  // Long searches are slow.
+    builder.EndStruct();
   }
+  const Array rows(std::move(builder));
+  Options options = Listed("pattern", {input.front().bytes});
+  options.Add("group", "1");
+  rows.Run(kernels::LocateMatch, kInt, options);
+  rows.Run(kernels::ExtractMatches, kTexts, options);
+  rows.Run(kernels::ExtractGroups, kTexts, options);
+  rows.Run(kernels::SplitAtMatches, kTexts, options);
+  Options same = options;
+  same.Add("replacement", "$0");
+  const Array replaced = rows.Run(kernels::ReplaceMatches, kText, same);
+  for (int64_t row = 0; row < replaced.column().size(); ++row) {
+    CHECK(replaced.column().Text(row) == rows.column().children()[0].Text(row));
+  }
+  options.Add("replacement", input.back().bytes);
+  rows.Run(kernels::ReplaceMatches, kText, options);
+}
 
+void TryFunctions(const Array& texts) {
   texts.Run(kernels::CapitalizeWords, kText, Listed("cases", {"é é É Σ   "}));
   Options url = Listed("part", {"HOST"});
   texts.Run(kernels::ParseUrls, kFields, url);
@@ -213,6 +219,7 @@ void RunTarget(const Input& input) {
   TryPaths(texts, input);
   TryCsv(texts, input[0].tag);
   TryAvro(texts, input[0].bytes);
+  TryRegex(input);
   TryFunctions(texts);
 }
 
@@ -221,6 +228,9 @@ std::vector<Input> Seeds() {
   return {
       {{0, "a,\"b\\\"c\",\"d\"\"e\" ,\n#x\n\"l\nm\"\n"}},
       {{0, "\2\1\0\0\6\3\1\0\2\14\7"s}, {0, "\1\1\0\1a"s}},
+      {{0, R"((?i)(?<=a{1,2})([\p{L}&&[^é]]*)\1|\b(?<n>\Q.\E|\u00e9)+$)"},
+       {0, "aBbé\xff."},
+       {0, "${n}$1\\$"}},
       {{255, "þaþ:: b::\n"}},
       {{0, "http://u@x.org:80/aéé,?j=%20&k=1#f"}, {0, R"({"s":"abb","i":-1234})"}},
       {{0, R"({"s":{"x":[1.5e3]},"i":-7,"b":true,"a":["\ud83d\ude00\n",null],"m":{'k':1}})"},

@@ -18,7 +18,9 @@ example grep in,in matches 'dfs[a-z.]+|tea'
 expect_equal "$(cat matches/part-r-00000)" $'4\ttea\n2\tdfsadmin\n2\tdfs.replication'
 example grep in groups '\bt(.)' 1
 expect_equal "$(cat groups/part-r-00000)" $'2\te\n1\té'
-expect_contains "$(example grep in refused '[a-z&&[^e]]' || true)" "nested character classes"
+example grep in classes '(?<=\bt)[\p{L}&&[^e]]'
+expect_equal "$(cat classes/part-r-00000)" $'1\té'
+expect_contains "$(example grep in refused '\X' || true)" 'not supported: \X'
 expect_contains "$(example pi 16 1000)" "Estimated value of Pi is 3.14250000000000000000"
 example teragen -Dmapreduce.job.maps=3 1k rows
 example terasort -D mapreduce.job.reduces=3 rows sorted

@@ -10,29 +10,19 @@ import random
 import struct
 import uuid
 from functools import partial
-from unittest import mock
 
 import pyarrow as pa
 import pytest
 from pyspark.errors import PySparkException
 from pyspark.sql import types as T
 
-from tusk._tables.functions import hashes, number_texts, numbers, patterns, strings
+from tusk._tables.functions import hashes, number_texts, numbers, strings
 from tusk._tables.plan import data_types as D
 from tusk._tables.syntax.type_names import parse_schema
 from tusk._tables.value_text import python_values
 
 SEED = int(os.environ.get("TUSK_TEST_SEED") or random.randrange(1 << 32))
 ROUNDS = 20 if os.environ.get("TUSK_DEEP") else 1
-ATOMS = r"a b c A é 😀 1 \x20 , \n . \d \w \s \W \S [ab] [^a] [^\d,] [a-cé] [^é] [\W1] [Z-a] \p{Alpha}".split()
-ANCHORS = r"^ $ \b \B \A \Z \1 \2".split()
-QUANTIFIERS = "* + ? *? +? ?? {2} {1,2} {2,} {0,2}? *+ ++".split()
-GROUPS = "(%s) (%s) (%s) (?:%s) (?=%s) (?!%s) (?>%s) (?i:%s)".split()
-CALLS = [
-    ("rlike",), ("regexp_count",), ("regexp_substr",), ("regexp_instr", 0), ("split", -1), ("split", 0), ("split", 2),
-    ("regexp_extract", 0), ("regexp_extract", 1), ("regexp_extract_all", 0), ("regexp_extract_all", 2),
-    ("regexp_replace", ""), ("regexp_replace", r"<$0\$é\\"), ("regexp_replace", "$1-$2", 1),
-]  # fmt: skip
 
 # Recorded from stock Spark 4.3.
 SPARKS_ANSWERS = {
@@ -132,63 +122,6 @@ def random_column(rng, kind, count):
 def random_rows(rng, schema, count):
     columns = [random_column(rng, field.dataType, count + 1) for field in schema]
     return pa.StructArray.from_arrays(columns, schema.names).slice(1)
-
-
-def random_pattern(rng, depth=0):
-    def piece():
-        choice = rng.random()
-        if choice < 0.12:
-            return rng.choice(ANCHORS)
-        if choice < 0.2:
-            return rng.choice(["(?<=%s)", "(?<!%s)", "(?<=(%s))"]) % "".join(rng.choices(ATOMS, k=rng.randint(1, 2)))
-        is_group = choice < 0.5 and depth < 2
-        atom = rng.choice(GROUPS) % random_pattern(rng, depth + 1) if is_group else rng.choice(ATOMS)
-        return atom + rng.choice(QUANTIFIERS) * (rng.random() < 0.4)
-
-    return "|".join("".join(piece() for _ in range(rng.randint(0, 3))) for _ in range(rng.choice([1, 1, 1, 2, 3])))
-
-
-def test_matches_are_those_of_pythons_re(rng):
-    column = sliced(texts_of(rng, [*"aaabbcA1 ,_\n", "é", "😀", "\r\n"], 25, 7), pa.string())
-    compared = 0
-    for _ in range(1200 * ROUNDS):
-        pattern = rng.choice(["", "", "", "(?i)", "(?m)", "(?s)"]) + random_pattern(rng)
-        for name, *rest in rng.sample(CALLS, 3):
-            if patterns._kernel_options(name, pattern, *rest):
-                of_column = partial(patterns._matched_column, name, (pattern, *rest))
-                function = patterns._IN_PYTHON[name][0]
-                assert_same(of_column, lambda text: function(text, pattern, *rest), column, (name, pattern, rest))
-                compared += 1
-    assert compared > 1000
-
-
-@pytest.mark.parametrize(
-    "pattern",
-    [r"(?<=item/)\d+", r"(?<!\d)0+(?=\d)", r',(?=(?:[^"]*"[^"]*")*[^"]*$)', r"(?=[A-Z])", r"(?<=\[).*?(?=\])",
-     r"^(?!.*x)(?=.*\d).{8,}$", r"\b(\w+)\s+\1\b", r"(?<=\d)(?=(\d{3})+$)", r"(?i)(?<=ITEM)/", ""],
-)  # fmt: skip
-def test_the_usual_lookarounds_need_no_python(pattern):
-    column = pa.array(['item/007, "a,é" [the the] NoWay 1234567'])
-    with mock.patch.dict(patterns._IN_PYTHON, split=(None, T.ArrayType(D.STRING))):
-        found = patterns._matched_column("split", (pattern, -1), column)
-    assert found.to_pylist() == [patterns._split(column[0].as_py(), pattern)]
-
-
-@pytest.mark.parametrize("pattern, piece, count", [("(a|aa)+b|c", "a", 28), ("(?:ab)+c", "ab", 1_200_000)])
-def test_python_takes_over_where_the_matcher_gives_up(pattern, piece, count):
-    of_column = partial(patterns._matched_column, "regexp_replace", (pattern, "x"))
-    column = pa.array(["abc", piece * count + "c", "abc"])
-    assert_same(of_column, lambda text: patterns._replace(text, pattern, "x"), column)
-
-
-@pytest.mark.parametrize("choices", [[None, "(a)(b)?", r"(\d)(.)"], ["(b)()", "(a*)*(b)"], [None]], ids=str)
-def test_each_row_may_have_its_own_pattern(rng, choices):
-    texts = texts_of(rng, "ab1é", 500, 6)
-    chosen = rng.choices(choices, k=len(texts))
-    for name, *rest in CALLS:
-        found = patterns._matched_by_column(name, tuple(rest), sliced(texts, pa.string()), sliced(chosen, pa.string()))
-        function = patterns._IN_PYTHON[name][0]
-        assert found.to_pylist() == [None if None in row else function(*row, *rest) for row in zip(texts, chosen)]
 
 
 def test_formats_are_those_of_python(rng):

@@ -14,6 +14,7 @@ from tusk._kafka.client import WAIT_STEP_SECONDS, Client
 from tusk._kafka.errors import failure
 from tusk._kafka.offsets import EARLIEST, LATEST, Offsets, Partition, listed
 from tusk._kafka.source_options import Bound, SourceOptions
+from tusk._tables.formats import java_regex
 from tusk._tables.formats.options import bad_option
 
 _Result = TypeVar("_Result")
@@ -110,7 +111,7 @@ class OffsetReader:
     def _describe_topics(self) -> Iterator[Any]:
         client, names = self._client, self._subscription.topics
         if pattern := self._subscription.pattern:
-            names = list(filter(pattern.fullmatch, client.call(client.handle.list_topics, None).topics))
+            names = java_regex.matching(client.call(client.handle.list_topics, None).topics, pattern)
         if not names:
             return
         for answer in client.handle.describe_topics(TopicCollection(names), request_timeout=client.timeout).values():

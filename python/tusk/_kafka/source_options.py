@@ -28,7 +28,9 @@ class Subscription:
         if len(names) != 1:
             raise bad_option(f"Exactly one of these options must be specified for Kafka: {', '.join(_SUBSCRIPTIONS)}.")
         name, text = names[0], options.text(names[0], "").strip()
-        self.pattern = java_regex.compiled(text) if name == "subscribePattern" and text else None
+        self.pattern = text if name == "subscribePattern" else ""
+        if self.pattern:
+            java_regex.describe(self.pattern)  # A wrong pattern fails before any broker is asked.
         self.assigned = _assigned(text) if name == "assign" else set()
         topics = text.split(",") if name == "subscribe" else [partition.topic for partition in self.assigned]
         self.topics = sorted({topic.strip() for topic in topics} - {""})

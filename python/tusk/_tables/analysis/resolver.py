@@ -17,6 +17,7 @@ from tusk._tables import udf_arguments, udt_functions
 from tusk._tables.analysis import subqueries, windows
 from tusk._tables.analysis.frames import Field, Frame
 from tusk._tables.analysis.scope import LATERAL_ALIAS, OuterScope, Scope
+from tusk._tables.formats import java_regex
 from tusk._tables.functions import calls, casts
 from tusk._tables.functions.registry import Call, Function, Loop
 from tusk._tables.plan import data_types as D
@@ -172,8 +173,9 @@ class Resolver:
         for item in items:
             if isinstance(item, tree.ColumnPattern):
                 columns = self.scope.starred(Name(item.table))
-                fields = [f for f in columns if re.fullmatch(item.regex, f.name, re.IGNORECASE)]
-                found += [tree.Resolved(reference(field)) for field in fields]
+                flags = "" if self.settings.is_on("caseSensitive") else "(?i)"
+                names = set(java_regex.matching((field.name for field in columns), flags + item.regex))
+                found += [tree.Resolved(reference(field)) for field in columns if field.name in names]
             elif isinstance(item, tree.Star):
                 found += self._starred(item)
             else:

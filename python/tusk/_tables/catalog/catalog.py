@@ -12,7 +12,7 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any
 
-from pyspark.errors import AnalysisException
+from pyspark.errors import AnalysisException, SparkRuntimeException
 from pyspark.sql.types import CharType, StructType, VarcharType
 
 from tusk._client.errors import analysis_error, error, quoted, refusal, replaced_input
@@ -26,6 +26,7 @@ from tusk._tables.catalog.assignments import COPIED_CHAR
 from tusk._tables.catalog.store import Database, Store, Table, as_statement_failure, check_name
 from tusk._tables.files import listing
 from tusk._tables.files.scans import Files, files_in
+from tusk._tables.formats import java_regex
 from tusk._tables.functions import old_views
 from tusk._tables.functions.draws import FRESH_SEEDS
 from tusk._tables.plan import data_types as D
@@ -41,12 +42,12 @@ _global_views: weakref.WeakKeyDictionary[Any, dict[str, View]] = weakref.WeakKey
 
 def matches(name: str, pattern: str | None) -> bool:
     """In Spark's patterns * is any text, and | separates choices."""
-    for choice in (pattern if pattern is not None else "*").strip().split("|"):
-        try:
-            if re.fullmatch(choice.replace("*", ".*"), name, re.IGNORECASE):
+    if pattern is None:
+        return True
+    for choice in pattern.strip().split("|"):
+        with contextlib.suppress(SparkRuntimeException):  # Spark skips a choice that is invalid.
+            if java_regex.matching([name], "(?i)" + choice.replace("*", ".*")):
                 return True
-        except re.error:
-            continue
     return False
 
 

@@ -23,11 +23,12 @@ class HiveRegexFormat(HiveTextFormat):
         if pattern is None:
             raise bad_option("RegexSerDe needs a pattern. Add WITH SERDEPROPERTIES ('input.regex' = '...').")
         flags = "(?si)" if self._given.flag("input.regex.case.insensitive") else "(?s)"
-        self._pattern = java_regex.compiled(flags + pattern)
+        self._pattern = flags + pattern
+        self._groups = java_regex.describe(self._pattern).groups
 
     def check_readable(self, schema: T.StructType) -> None:
         columns.check_types("RegexSerDe", schema, columns.SCALARS - {"binary", "timestamp_ntz"}, columns.NESTED)
-        groups = self._pattern.groups
+        groups = self._groups
         if groups != len(schema) and ".contrib." not in self._given.text("serde", ""):
             raise bad_option(f"input.regex has {groups} groups for {len(schema)} columns. Give each column one group.")
 
@@ -42,6 +43,5 @@ class HiveRegexFormat(HiveTextFormat):
         return self._parse_scalars(texts, kind)
 
     def _columns(self, lines: pa.Array, wanted: Sequence[int], target: pa.Schema, uri: str) -> list[pa.Array]:
-        matches = map(self._pattern.fullmatch, lines.to_pylist())
-        parts = pa.array([found.groups() if found else () for found in matches], pa.list_(pa.string()))
+        parts = java_regex.groups_of(lines, self._pattern, whole=True).fill_null([])
         return [self._typed(self._part(parts, index), field.type) for index, field in zip(wanted, target)]

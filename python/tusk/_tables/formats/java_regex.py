@@ -1,76 +1,45 @@
-"""Translates Java's regular expressions for Python and for Sail."""
+"""Java's regular expressions, which the kernels translate for PCRE2 and run (common/regex)."""
 
 from __future__ import annotations
 
 import functools
-import re
-import warnings
+from collections.abc import Iterable, Mapping
+from typing import NamedTuple
 
-from tusk._client.errors import error, refusal
+import pyarrow as pa
 
-# Java's classes hold only ASCII characters, where those of Sail's library hold all of Unicode's.
-_CLASSES = {"d": "0-9", "w": "a-zA-Z0-9_", "s": r" \t\n\x0B\f\r"}
-_CLASSES["h"] = r" \t\xA0\u1680\u180e\u2000-\u200a\u202f\u205f\u3000"
-_POSIX = {
-    "Alpha": "a-zA-Z",
-    "Digit": "0-9",
-    "Alnum": "a-zA-Z0-9",
-    "Upper": "A-Z",
-    "Lower": "a-z",
-    "Space": _CLASSES["s"],
-}
-_POSIX["InCombiningDiacriticalMarks"] = r"\u0300-\u036f"
-_POSIX["Punct"] = r"!-/:-@\[-`{-~"
-_PIECE = re.compile(r"\\Q.*?(?:\\E|$)|\\[pP]\{\w+\}|\\.|\[\^?\]?|\(\?<(?=\w)|.", re.DOTALL)
-_LINE_ENDS = r"\n\r\x85\u2028\u2029"
-_LAST_LINE_END = rf"(?:\r\n|[{_LINE_ENDS}])?"  # Java's $ also matches before it.
-_OUTSIDE_CRLF = r"(?!(?<=\r)\n)"
-_END_IN_PYTHON = rf"(?={_LAST_LINE_END}\Z){_OUTSIDE_CRLF}"
+from tusk._tables.formats import kernels
+
+_DESCRIPTION = pa.struct({"groups": pa.int32(), "min_length": pa.int32(), "plain": pa.string(), "condition": pa.string()})
 
 
-def has_flag(pattern: str, letters: str) -> bool:
-    return bool(re.search(rf"\(\?[a-zA-Z]*[{letters}][-a-zA-Z]*[:)]", pattern))
+class Description(NamedTuple):
+    groups: int
+    min_length: int  # No match has fewer characters.
+    plain: str | None  # The pattern in Sail's syntax, if Sail certainly finds the same first match as Java.
+    condition: str | None  # Likewise, if it need only match in the same texts.
 
 
-def translated(pattern: str, for_python: bool) -> str:
-    """Sail cannot look ahead, so for it $ consumes the last line end, in a group called lineEndN."""
-    pieces: list[str] = []
-    depth = 0
-    members = None
-    for piece in _PIECE.findall(pattern):
-        if piece == "-" and depth and members:  # After a class, as in [\w-.], it begins no range.
-            piece = r"\-"
-        members = _CLASSES.get(piece[1:].lower()) or _POSIX.get(piece[3:-1]) if piece[0] == "\\" else None
-        if piece.startswith("\\Q"):
-            piece = re.sub(r"[^\w\s<>]", r"\\\g<0>", piece[2:].removesuffix("\\E"))
-        elif members and not (for_python and piece[1] in "dDwWsS"):
-            piece = f"[^{members}]" if piece[1].isupper() else members if depth and for_python else f"[{members}]"
-        elif piece in ("\\<", "\\>") or piece[0] == "\\" and not piece.isascii():
-            piece = piece[1]
-        elif for_python and not depth and piece in ("\\b", "\\B"):  # Here Java does know all letters.
-            piece = f"(?u:{piece})"
-        elif piece == ":" and depth:  # To Java, [[:alpha:]] is a list of letters.
-            piece = r"\x3A"
-        elif piece == "." and not depth and not has_flag(pattern, "sd"):
-            piece = f"[^{_LINE_ENDS}]"
-        elif piece == "$" and not depth and not has_flag(pattern, "md"):
-            piece = _END_IN_PYTHON if for_python else f"(?P<lineEnd{len(pieces)}>{_LAST_LINE_END}$)"
-        elif piece == "$" and not depth and not has_flag(pattern, "d"):
-            piece = rf"(?=[{_LINE_ENDS}]|\Z){_OUTSIDE_CRLF}" if for_python else "(?R:$)"
-        elif piece == "(?<":
-            piece = "(?P<"
-        depth += 1 if piece in ("[", "[^", "[]", "[^]") else -(piece == "]" and depth > 0)
-        pieces.append(piece)
-    return "".join(pieces)
+def run(kernel: str, kind: pa.DataType, columns: Mapping[str, pa.Array], **constants: kernels.Option) -> pa.Array:
+    """The first of the `columns` has the texts. Each other argument of the kernel is a column or a constant."""
+    arrays = [each if pa.types.is_integer(each.type) else each.cast(pa.string()) for each in columns.values()]
+    return kernels.run(kernel, pa.StructArray.from_arrays(arrays, list(columns)), kind, **constants)
 
 
 @functools.lru_cache(256)
-def compiled(pattern: str) -> re.Pattern[str]:
-    try:
-        with warnings.catch_warnings():
-            warnings.simplefilter("error", FutureWarning)  # Python warns of the classes within classes that it lacks.
-            return re.compile(translated(pattern, True), re.ASCII)
-    except (re.error, FutureWarning) as why:
-        if re.match(r"missing \)|unbalanced|unterminated|nothing to repeat", str(why)):
-            raise error("SparkRuntimeException", "INVALID_PARAMETER_VALUE.PATTERN", f"{pattern!r}: {why}.") from None
-        raise refusal(f"The regular expression {pattern!r} ({why})") from None
+def describe(pattern: str) -> Description:
+    """Raises an error if the pattern is invalid or unsupported."""
+    found = run("DescribeRegex", _DESCRIPTION, {"text": pa.array([""])}, pattern=pattern)
+    return Description(**found[0].as_py())
+
+
+def groups_of(texts: pa.Array, pattern: str, whole: bool = False) -> pa.Array:
+    """Returns the list of groups of each text's first match, or null. With `whole`, the match must be all the text."""
+    return run("ExtractGroups", pa.list_(pa.string()), {"text": texts}, pattern=pattern, whole=whole)
+
+
+def matching(names: Iterable[str], pattern: str) -> list[str]:
+    """Returns the names that match as a whole."""
+    texts = pa.array(list(names), pa.string())
+    positions = run("LocateMatch", pa.int32(), {"text": texts}, pattern=pattern, whole=True)
+    return texts.filter(positions.cast(pa.bool_())).to_pylist()

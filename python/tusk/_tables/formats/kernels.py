@@ -45,6 +45,13 @@ def _encoded(options: Mapping[str, Option]) -> bytes:
     return b"".join(words)
 
 
+def _exception(failure: str) -> Exception:
+    if failure.startswith("["):
+        condition, _, text = failure[1:].partition("] ")
+        return error("SparkRuntimeException" if condition else "SparkException", condition, text)
+    return refusal(failure) if failure else MemoryError()
+
+
 def run(name: str, values: pa.Array, kind: pa.DataType, /, **options: Option) -> pa.Array:
     """Returns an array of the type `kind`. What the kernel cannot do is a refusal."""
     input_type, array = values.__arrow_c_array__()
@@ -62,4 +69,4 @@ def run(name: str, values: pa.Array, kind: pa.DataType, /, **options: Option) ->
     )
     if failure is None:
         return pa.Array._import_from_c(ctypes.addressof(result), kind)
-    raise refusal(failure.decode(errors="ignore")) if failure else MemoryError()
+    raise _exception(failure.decode(errors="ignore"))

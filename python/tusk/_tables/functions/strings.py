@@ -11,7 +11,7 @@ import pyarrow.compute as pc
 from pyspark.sql import types as T
 
 from tusk._client.errors import error
-from tusk._tables.formats import kernels
+from tusk._tables.formats import java_regex, kernels
 from tusk._tables.formats.columns import completed, patched
 from tusk._tables.functions import labels, old_views
 from tusk._tables.functions.registry import Build, Call, Nullable, define, known_value, passed_on, template
@@ -27,6 +27,7 @@ _URL = re.compile(
 _NOT_IN_URL = re.compile(r'[\x00-\x20"<>\\^`{|}]|%(?![0-9a-fA-F]{2})')
 _LABEL = "(?!-)[a-zA-Z0-9-]+(?<!-)"
 _BYTE = "0*(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])"
+_PLAIN_KEY = re.compile(r"[\w-]+")
 _HOST = re.compile(rf"\[.*\]|{_BYTE}(\.{_BYTE}){{3}}|{_LABEL}(\.({_LABEL}\.)*(?=[a-zA-Z]){_LABEL})?\.?")
 _END_OF_CASED_LETTERS = 0x20000  # The planes of Unicode from here on have no letter with a case.
 _LATIN_1 = literal("ISO-8859-1")
@@ -43,7 +44,6 @@ passed_on("replace", "string, string, string = ''")
 passed_on("translate", "string, string, string")
 passed_on("substring_index", "string, string, int")
 passed_on("split_part", "string, string, int", nullable=Nullable.ALWAYS)
-passed_on("str_to_map", "string, string = ',', string = ':'")
 template("left", "string|binary, int", "substring($0, 1, $1)", nullable=Nullable.WITH_ARGUMENTS)
 template("right", "string, int", "if($1 <= 0, left($0, 0), substring($0, -$1))", nullable=Nullable.ALWAYS)
 template("char chr", "bigint", "if($0 < 0, '', sail_chr($0 & 255))", nullable=Nullable.WITH_ARGUMENTS)
@@ -242,6 +242,14 @@ def _has_misplaced_bracket(parts: dict[str, str | None]) -> bool:
     return any("[" in text or "]" in text for text in (without_host, parts.get("PATH")) if text)
 
 
+def _value_in_query(query: str, key: str) -> str | None:
+    """Spark takes the key as a pattern. That of a plain name is matched here, which is quicker for a single row."""
+    if _PLAIN_KEY.fullmatch(key):
+        return next((pair[len(key) + 1 :] for pair in query.split("&") if pair.startswith(f"{key}=")), None)
+    groups = java_regex.groups_of(pa.array([query]), f"(&|^){key}=([^&]*)")[0].as_py()
+    return groups[1] if groups else None
+
+
 def _part_of_url(or_null: bool, takes_brackets: bool, url: str, part: str, key: str | None = None) -> str | None:
     found = None if _NOT_IN_URL.search(url) else _URL.fullmatch(url)
     parts = found.groupdict() if found else {}
@@ -256,8 +264,8 @@ def _part_of_url(or_null: bool, takes_brackets: bool, url: str, part: str, key: 
         raise error("IllegalArgumentException", "INVALID_URL", f"The url is invalid: {url}. Use try_parse_url.")
     if key is None:
         return parts.get(part)
-    found = re.search(f"(?:&|^){key}=([^&]*)", parts.get("QUERY") or "") if part == "QUERY" else None
-    return found[1] if found else None
+    query = parts.get("QUERY") if part == "QUERY" else None
+    return None if query is None else _value_in_query(query, key)
 
 
 def _part_of_urls(or_null: bool, takes_brackets: bool, part: str, key: str | None, urls: pa.Array) -> pa.Array:
@@ -277,6 +285,6 @@ def _parse_url(c: Call) -> Expr:
     rules = c.or_null, old_views.is_being_planned() and not c.or_null
     if not key and name in _URL.groupindex:
         return c.vectorized(partial(_part_of_urls, *rules, name, None), D.STRING, url)
-    if name == "QUERY" and re.fullmatch(r"[\w-]+", known_value(key[0]) or ""):  # Spark takes a key as a pattern.
+    if name == "QUERY" and _PLAIN_KEY.fullmatch(known_value(key[0]) or ""):
         return c.vectorized(partial(_part_of_urls, *rules, name, known_value(key[0])), D.STRING, url)
     return c.python(partial(_part_of_url, *rules), D.STRING, *c.args)

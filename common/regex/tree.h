@@ -1,0 +1,77 @@
+// A parsed regular expression. The flags are gone: each node has what they meant for it.
+#pragma once
+
+#include <cstdint>
+#include <limits>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/regex/character_set.h"
+
+namespace tusk::regex {
+
+inline constexpr int64_t kUnbounded = std::numeric_limits<int32_t>::max();
+
+struct Node {
+  enum class Kind {
+    kCharacter,      // one of `set`
+    kLineBreak,      // \R
+    kAnchor,         // `anchor`
+    kWordBoundary,   // \b without (?U), or \B if `is_negated`
+    kLastMatchEnd,   // \G
+    kBackReference,  // to `group`, with `ignored_case`
+    kSequence,
+    kAlternatives,
+    // The following have one child.
+    kGroup,  // It captures unless `group` is 0.
+    kAtomicGroup,
+    kLookAhead,   // may be negated
+    kLookBehind,  // may be negated
+    kRepetition,  // from `min` to `max` times, with `greed`
+  };
+  enum class Greed { kGreedy, kLazy, kPossessive };
+
+  const Node& child() const { return children.front(); }
+
+  Kind kind = Kind::kSequence;
+  std::vector<Node> children = {};
+  CharacterSet set = {};
+  std::string anchor = {};  // an assertion in PCRE2's syntax
+  bool is_negated = false;
+  int group = 0;
+  IgnoredCase ignored_case = IgnoredCase::kNone;
+  int64_t min = 0;
+  int64_t max = 0;
+  Greed greed = Greed::kGreedy;
+};
+
+struct Tree {
+  Node root;
+  int group_count = 0;
+  std::map<std::string, int, std::less<>> named_groups;
+};
+
+// How many characters a node can match. Neither exceeds kUnbounded.
+struct Width {
+  bool is_fixed() const { return min == max && max < kUnbounded; }
+
+  int64_t min = 0;
+  int64_t max = 0;
+};
+Width WidthOf(const Node& node);
+
+// Whether the node or one below it has this kind.
+bool Contains(const Node& node, Node::Kind kind);
+
+// Whether Java assumes that the node can match in only one way.
+bool IsDeterministic(const Node& node);
+
+// Whether Java never backtracks into a finished round of this repetition.
+bool HasAtomicRounds(const Node& repetition);
+
+// Whether PCRE2 can run this look-behind itself: each alternative must have a fixed length.
+bool HasFixedAlternatives(const Node& look_behind);
+
+}  // namespace tusk::regex
