@@ -195,7 +195,7 @@ Status CheckNoneIsDropped(const Configuration& conf) {
 
 Status CheckJobProtections(const Configuration& configuration) {
   for (const auto& [name, value] : configuration.All()) {
-    if (!name.starts_with("mapreduce.job.")) continue;
+    if (!name.starts_with("mapreduce.job.") && !name.starts_with("mapreduce.shuffle.")) continue;
     RETURN_IF_ERROR(CheckHasEffect({name, name, value}, configuration));
   }
   return Status::Ok();

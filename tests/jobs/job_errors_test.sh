@@ -113,7 +113,7 @@ refused_at_once "org.apache.hadoop.mapred.lib.TokenCountMapper: Java classes are
   $streaming -mapper org.apache.hadoop.mapred.lib.TokenCountMapper
 refused_at_once "tusk.input.encoding=KLINGON: no such encoding" $run -D tusk.input.encoding=klingon wordcount /text /out
 for key in mapreduce.job.encrypted-intermediate-data mapreduce.shuffle.ssl.enabled; do
-  refused_at_once "$key=true" $run -D $key=true wordcount /text /out
+  refused_at_once "$key = \"true\"" $run -D $key=true wordcount /text /out
 done
 refused_at_once 'codec "lzo" is not known' $run -D mapred.output.compress=true \
   -D mapreduce.output.fileoutputformat.compress.codec=lzo wordcount /text /out
