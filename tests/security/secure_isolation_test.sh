@@ -44,6 +44,11 @@ job() {  # USER NAME
   cat "$board/$2" || cat "$2.diagnostics"
 }
 
+echo "--- the cluster begins as its owner's alone, with folders that are closed to jobs of other ids"
+as teacher tusk cluster start --dir "$cluster" --base-port "$port" --workers 1 >start.log
+as teacher "$TUSK_BIN/../tests/submit_command" "$cluster/conf" 128 true
+as teacher tusk cluster stop --dir "$cluster"
+
 echo "--- without the helper only the owner's jobs run"
 start
 expect_equal "$(job teacher owner <<<'id -u')" 64001
