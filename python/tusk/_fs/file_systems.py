@@ -235,7 +235,10 @@ def copy(source: Entry, target: str) -> None:
         open_file(source.uri) as old,
         system.create(path, source.size) if is_s3(target) else create(target) as new,
     ):
-        shutil.copyfileobj(old, new, _COPY_BYTES)
+        if is_s3(source.uri):
+            old.copy_to(new)  # type: ignore[attr-defined]
+        else:
+            shutil.copyfileobj(old, new, _COPY_BYTES)
 
 
 def read_bytes(uri: str) -> bytes:

@@ -12,13 +12,13 @@ _Item = TypeVar("_Item")
 _Result = TypeVar("_Result")
 
 
-def results(function: Callable[[_Item], _Result], items: Iterable[_Item]) -> Iterator[_Result]:
-    """Like `map`, but up to REQUESTS calls run ahead. None is running once the iterator has ended or failed."""
+def results(function: Callable[[_Item], _Result], items: Iterable[_Item], ahead: int = REQUESTS) -> Iterator[_Result]:
+    """Like `map`, but up to `ahead` calls run ahead. None is running once the iterator has ended or failed."""
     running: collections.deque[Future[_Result]] = collections.deque()
-    with ThreadPoolExecutor(REQUESTS) as threads:
+    with ThreadPoolExecutor(ahead) as threads:
         for item in items:
             running.append(threads.submit(function, item))
-            if len(running) == REQUESTS:
+            if len(running) == ahead:
                 yield running.popleft().result()
         while running:
             yield running.popleft().result()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import errno
+import importlib
 import os
 import pickle
 import re
@@ -15,6 +16,7 @@ from tusk._driver.settings import S3_PREFIX
 from tusk._fs import s3_ignored_keys
 from tusk._fs.libhdfs import os_error
 from tusk._fs.s3_keys import Lookup
+from tusk._garbage_collection import without_garbage_collection
 from tusk.context import SparkContext
 
 if TYPE_CHECKING:
@@ -49,6 +51,8 @@ def _require_botocore() -> None:
     """Precedes the imports of the modules that use it. They are late, since it is optional and slow to load."""
     if problem := _requirements.problem("botocore"):
         raise os_error(errno.ENOTCONN, problem)
+    with without_garbage_collection():
+        importlib.import_module("botocore.session")
 
 
 def _of_keys(bucket: str, lookup: Lookup) -> S3Settings:

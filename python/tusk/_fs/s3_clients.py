@@ -20,6 +20,7 @@ from botocore.credentials import CredentialResolver, Credentials
 from tusk._fs.libhdfs import os_error
 from tusk._fs.s3_sessions import Session
 from tusk._fs.s3_settings import S3Settings
+from tusk._garbage_collection import without_garbage_collection
 
 Body = bytes | mmap.mmap
 _MOST_IDLE_CONNECTIONS = 64
@@ -64,7 +65,8 @@ class Clients:
             timeout = 2 ** math.ceil(math.log2(working_seconds))
         with self._lock:
             if timeout not in self._by_timeout:
-                self._by_timeout[timeout] = self._create(credentials, timeout)
+                with without_garbage_collection():
+                    self._by_timeout[timeout] = self._create(credentials, timeout)
             return self._by_timeout[timeout]
 
     def close_idle_connections(self) -> None:

@@ -12,8 +12,9 @@ import sys
 import tempfile
 import uuid
 from concurrent.futures import Future, ThreadPoolExecutor
-from typing import Any
+from typing import Any, BinaryIO
 
+from tusk._fs import overlap
 from tusk._fs.libhdfs import os_error
 from tusk._fs.s3_clients import Body
 from tusk._fs.s3_requests import Requests
@@ -21,6 +22,8 @@ from tusk._fs.s3_requests import Requests
 SLOWEST_COPY_BYTES_PER_SECOND = 4 << 20  # A server is silent while it copies an object or joins its parts.
 _LEAST_REQUEST_BYTES = 1 << 20
 _MOST_READ_AHEAD_BYTES = 12 << 20
+_COPIED_RANGE_BYTES = 10 << 20
+_RANGES_IN_FLIGHT = 3
 _MOST_PARTS = 10_000  # S3's limit for one object.
 _EQUAL_PARTS = 9_000
 _PARTS_PER_DOUBLING = 100
@@ -79,6 +82,16 @@ class Download(io.RawIOBase):
         buffer[: len(data)] = data
         return len(data)
 
+    def copy_to(self, file: BinaryIO) -> None:
+        """Writes the whole object. The next ranges are fetched while one is written."""
+
+        def fetch(start: int) -> bytes:
+            return self._range(start, min(_COPIED_RANGE_BYTES, self.size - start))
+
+        starts = range(0, self.size, _COPIED_RANGE_BYTES)
+        for data in overlap.results(fetch, starts, _RANGES_IN_FLIGHT) if len(starts) > 1 else map(fetch, starts):
+            file.write(data)
+
     def _range(self, start: int, size: int) -> bytes:
         path = f"{self._requests.bucket}/{self._key}"
         replaced = os_error(errno.ESTALE, f"{path} was replaced while it was being read. Read it again")
@@ -118,7 +131,7 @@ class Upload(io.RawIOBase):
         self._key = key
         self._path = f"{requests.bucket}/{key}"
         self._expected_size = expected_size
-        self._part = tempfile.SpooledTemporaryFile(_MOST_PART_BYTES_IN_MEMORY)
+        self._part: BinaryIO = io.BytesIO()
         self._position = 0
         self._upload_id = ""  # An object of one part needs none.
         self._tag = uuid.uuid4().hex  # It tells this upload's object from any other of the same key.
@@ -148,7 +161,7 @@ class Upload(io.RawIOBase):
                 if isinstance(data, bytes) and count == len(rest) == free and not self._part.tell():
                     self._start_part(data)  # It needs no copy.
                 else:
-                    self._part.write(rest[:free])
+                    self._add_to_part(rest[:free])
                     if len(rest) >= free:
                         self._start_part(self._take_part())
                 rest = rest[free:]
@@ -158,12 +171,19 @@ class Upload(io.RawIOBase):
         self._position += count
         return count
 
+    def _add_to_part(self, data: memoryview) -> None:
+        if isinstance(self._part, io.BytesIO) and self._part.tell() + len(data) > _MOST_PART_BYTES_IN_MEMORY:
+            earlier, self._part = self._part.getvalue(), tempfile.TemporaryFile()
+            self._part.write(earlier)
+        self._part.write(data)
+
     def _take_part(self) -> Body:
-        part, self._part = self._part, tempfile.SpooledTemporaryFile(_MOST_PART_BYTES_IN_MEMORY)
+        part, self._part = self._part, io.BytesIO()
         with part:
-            is_on_disk = part.tell() > _MOST_PART_BYTES_IN_MEMORY
-            part.seek(0)
-            return mmap.mmap(part.fileno(), 0, access=mmap.ACCESS_READ) if is_on_disk else part.read()
+            if isinstance(part, io.BytesIO):
+                return part.getvalue()  # Unlike `read`, it makes no copy.
+            part.flush()
+            return mmap.mmap(part.fileno(), 0, access=mmap.ACCESS_READ)
 
     def _start_part(self, part: Body) -> None:
         if self._next_number > _MOST_PARTS:

@@ -2,27 +2,13 @@
 
 from __future__ import annotations
 
-import contextlib
-import gc
 import os
-from collections.abc import Iterator
 from typing import Any
 
 from tusk._client import client_modules
 from tusk._fs import dfs_settings, interruption
+from tusk._garbage_collection import without_garbage_collection
 from tusk._tables.sail.server import Server
-
-
-@contextlib.contextmanager
-def _without_garbage_collection() -> Iterator[None]:
-    """Imports make many objects and little garbage, and the collector would go through them again and again."""
-    was_enabled = gc.isenabled()
-    gc.disable()
-    try:
-        yield
-    finally:
-        if was_enabled:
-            gc.enable()
 
 
 def start(owner: Any, is_hive: bool = False) -> Any:
@@ -35,7 +21,7 @@ def start(owner: Any, is_hive: bool = False) -> Any:
         interruption.CALLS.enable()
     server = Server(context, 1, environment)
     context._at_stop.append(server.stop)
-    with _without_garbage_collection():
+    with without_garbage_collection():
         import pyspark.sql.connect  # noqa: F401
 
         from tusk._tables.connect_session import ConnectSession
