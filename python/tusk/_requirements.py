@@ -170,6 +170,15 @@ def unfit_import() -> str:
     return ""
 
 
+def unfit_own_copy(name: str) -> str:
+    """Returns one line if the interpreter has a package of _OWN_COPY_FIRST in a version that does not fit."""
+    (requirement,) = (each for each in PACKAGES if _name(each) == name)
+    found = _installed(_own_path()).get(name)
+    if not found or _fits(requirement, found):
+        return ""
+    return f"{OPTIONAL[name]} need {requirement}, and {sys.executable} has its own {found}: upgrade or remove that."
+
+
 def install_command() -> str:
     """Returns one line for the shell that installs the packages for this interpreter."""
     import shlex
@@ -244,8 +253,6 @@ def _fits(requirement: str, version: str) -> bool:
 
 def _missing(optional: tuple[str, ...]) -> list[str]:
     installed = _installed(sys.path)
-    if "botocore" in optional:
-        installed.update(item for item in _installed(_own_path()).items() if item[0] in _OWN_COPY_FIRST)
     missing = []
     for requirement in PACKAGES:
         if _name(requirement) in OPTIONAL and _name(requirement) not in optional:

@@ -1,10 +1,13 @@
-"""s3_histories.py ANSWERS: checks the histories of tests/tables/random_histories.py with all rows in S3."""
+"""s3_histories.py ANSWERS: checks the histories of tests/tables/random_histories.py with all rows in S3.
+
+They take turns on SeaweedFS, on MinIO, and on MinIO behind a proxy that throttles, hangs up and sends empty answers.
+"""
 
 import sys
 
 import random_histories
 from pyspark.sql import SparkSession
-from servers.s3 import S3
+from servers.s3 import S3, MinIO, Unreliable
 from tusk._fs import file_systems as fs
 
 
@@ -23,10 +26,12 @@ class HistoryInS3(random_histories.History):
 
 
 def log_of(spark, seed):
+    spark.conf.setAll(servers[seed % len(servers)].keys().items())
     return HistoryInS3(spark, seed, f"s3a://lake/{seed}").run()
 
 
-with S3() as server:
-    SparkSession.builder.config(map=server.keys()).getOrCreate()
-    server.client().create_dir("lake")
+with S3() as seaweed, MinIO() as minio, Unreliable(minio, seed=0) as unreliable:
+    servers = [seaweed, minio, unreliable]
+    for server in (seaweed, minio):
+        server.client().create_dir("lake")
     random_histories.main("check", sys.argv[1], log_of=log_of)

@@ -315,6 +315,22 @@ def test_a_lock_lapses_if_its_renewal_is_late(monkeypatch):
         assert lock.has_lapsed()
 
 
+def test_a_writer_in_another_container_of_the_same_host_name_is_not_taken_for_dead(monkeypatch):
+    monkeypatch.setattr(os, "getpid", lambda: 999_999_999)
+    dead = staging.new_name()
+    monkeypatch.setattr(os, "readlink", lambda path: b"pid:[1]")
+    unseen = staging.new_name()
+    monkeypatch.undo()
+    local = Path("local").absolute()
+    for name in (dead, unseen):
+        fs.write_bytes(f"{HOME}/{name}/part-a", b"row")
+        (local / name).mkdir(parents=True)
+    commit(HOME, [], overwrites=False)
+    staging.remove_abandoned(f"file://{local}")
+    assert files_in(HOME) == [f"{unseen}/part-a", "_SUCCESS"]
+    assert os.listdir(local) == [unseen]
+
+
 def test_a_lock_that_could_not_be_deleted_does_not_hold_up_its_own_process(monkeypatch):
     monkeypatch.setattr(s3_locks, "SILENT_SECONDS", 3600)
     with contextlib.redirect_stderr(io.StringIO()) as printed, monkeypatch.context() as patch, s3_locks.Lock(HOME):

@@ -49,7 +49,7 @@ def normalized(scheme: str, bucket: str, path: str) -> str:
 @cache
 def _require_botocore() -> None:
     """Precedes the imports of the modules that use it. They are late, since it is optional and slow to load."""
-    if problem := _requirements.problem("botocore"):
+    if problem := _requirements.unfit_own_copy("botocore") or _requirements.problem("botocore"):
         raise os_error(errno.ENOTCONN, problem)
     with without_garbage_collection():
         importlib.import_module("botocore.session")

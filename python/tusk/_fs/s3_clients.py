@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import base64
 import errno
+import functools
 import hashlib
 import math
 import mmap
+import os
 import threading
 import time
 from types import SimpleNamespace
@@ -25,6 +27,12 @@ from tusk._garbage_collection import without_garbage_collection
 Body = bytes | mmap.mmap
 _MOST_IDLE_CONNECTIONS = 64
 _SERVER_TIME_SIGNER = "tusk-s3v4"
+
+
+@functools.cache
+def _creation_lock(process: int) -> threading.Lock:
+    """Threads that made their first clients at once would each read botocore's description of S3."""
+    return threading.Lock()
 
 
 def content_md5(body: Body) -> str:
@@ -65,7 +73,7 @@ class Clients:
             timeout = 2 ** math.ceil(math.log2(working_seconds))
         with self._lock:
             if timeout not in self._by_timeout:
-                with without_garbage_collection():
+                with _creation_lock(os.getpid()), without_garbage_collection():
                     self._by_timeout[timeout] = self._create(credentials, timeout)
             return self._by_timeout[timeout]
 

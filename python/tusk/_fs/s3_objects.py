@@ -23,7 +23,7 @@ SLOWEST_COPY_BYTES_PER_SECOND = 4 << 20  # A server is silent while it copies an
 _LEAST_REQUEST_BYTES = 1 << 20
 _MOST_READ_AHEAD_BYTES = 12 << 20
 _COPIED_RANGE_BYTES = 10 << 20
-_RANGES_IN_FLIGHT = 3
+_RANGES_IN_FLIGHT = 2
 _MOST_PARTS = 10_000  # S3's limit for one object.
 _EQUAL_PARTS = 9_000
 _PARTS_PER_DOUBLING = 100
@@ -83,7 +83,7 @@ class Download(io.RawIOBase):
         return len(data)
 
     def copy_to(self, file: BinaryIO) -> None:
-        """Writes the whole object. The next ranges are fetched while one is written."""
+        """Writes the whole object. The next range is fetched while one is written."""
 
         def fetch(start: int) -> bytes:
             return self._range(start, min(_COPIED_RANGE_BYTES, self.size - start))
@@ -224,7 +224,7 @@ class Upload(io.RawIOBase):
             self._call("complete_multipart_upload", parameters, self._position / SLOWEST_COPY_BYTES_PER_SECOND)
         except OSError as failure:
             # If an attempt succeeds and its answer is lost, some servers tell the next that there is no such upload.
-            if failure.errno != errno.ECANCELED or not self._is_published():
+            if failure.errno not in (errno.ECANCELED, errno.ENOENT) or not self._is_published():
                 raise
         self._upload_id = ""
 

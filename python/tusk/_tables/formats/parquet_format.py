@@ -32,7 +32,7 @@ SCHEMA_KEY = b"org.apache.spark.sql.parquet.row.metadata"
 CHECKSUMS = "parquet.page.write-checksum.enabled"
 _TYPES = columns.SCALARS | columns.NESTED | udts.TYPE_NAMES | {"void", T.DayTimeIntervalType.typeName()}
 _BUFFER_BYTES = 1 << 20  # For each column.
-_S3_BUFFER_BYTES = 4 << 20
+_S3_BUFFER_BYTES = 12 << 20  # A usual column chunk then takes one request.
 _EXTENSIONS = {"none": "", "snappy": ".snappy", "gzip": ".gz", "zstd": ".zstd", "lz4_raw": ".lz4raw"}
 
 
