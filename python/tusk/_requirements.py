@@ -100,7 +100,7 @@ class _LastResort:
 
 
 class _OwnCopyFirst:
-    """A finder for the start of sys.meta_path. It keeps the private folders from hiding some of a program's packages."""
+    """A finder for the start of sys.meta_path. It keeps the private folders from hiding a program's botocore."""
 
     @staticmethod
     def find_spec(name: str, path: object = None, target: object = None) -> object:

@@ -6,7 +6,6 @@ They take turns on SeaweedFS, on MinIO, and on MinIO behind a proxy that throttl
 import sys
 
 import random_histories
-from pyspark.sql import SparkSession
 from servers.s3 import S3, MinIO, Unreliable
 from tusk._fs import file_systems as fs
 

@@ -1,4 +1,4 @@
-"""Hadoop's keys, and AWS's variables and profiles. The only server is a mock, which also stands for the services of roles."""
+"""Hadoop's keys and AWS's configuration. The only server is a mock, which also stands for the services of roles."""
 
 import http.server
 import json

@@ -1,4 +1,4 @@
-"""What AWS's own tools are configured by: the AWS_* variables, and a profile in ~/.aws/config and ~/.aws/credentials."""
+"""The configuration of AWS's own tools: the AWS_* variables, and a profile in the files of ~/.aws."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 """Requests to one bucket: when an answer counts, when to try again, and failures as OSErrors that say what to do.
 
-botocore's own retries would end within seconds, would not cover a download's body, and take an empty answer for success.
+botocore's own retries end within seconds, do not cover a download's body, and take an empty answer for success.
 """
 
 from __future__ import annotations

@@ -144,7 +144,7 @@ def _has_virtual_hosts(keys: BucketKeys, profile: Profile, server: Server) -> bo
 
 
 def _retries(keys: BucketKeys) -> tuple[Retries, Retries]:
-    """Hadoop has one limit for itself and one for AWS's SDK. Returns the retries after failures and after throttling."""
+    """Returns those after failures and after throttling. Hadoop has one limit for itself and one for AWS's SDK."""
     given = [keys.count(name, _DEFAULT_RETRIES) for name in ("retry.limit", "attempts.maximum") if keys.get(name)]
     limit = max(given, default=_DEFAULT_RETRIES)
     throttled_limit = keys.count("retry.throttle.limit", _THROTTLED_RETRIES_FACTOR * limit)
@@ -189,8 +189,9 @@ def _checksum_algorithm(keys: BucketKeys) -> str:
 
 
 def _conflict_mode(keys: BucketKeys) -> str:
-    is_used = keys.get("committer.name").lower() in _STAGING_COMMITTERS
-    return is_used and keys.get("committer.staging.conflict-mode").lower() or "append"
+    if keys.get("committer.name").lower() not in _STAGING_COMMITTERS:
+        return "append"
+    return keys.get("committer.staging.conflict-mode").lower() or "append"
 
 
 def of_bucket(bucket: str, lookup: Lookup) -> S3Settings:
