@@ -321,6 +321,10 @@ RESET; SELECT * FROM notes;
 --> a#b#
 ALTER TABLE notes SET TBLPROPERTIES ('textinputformat.record.delimiter'='#'); SELECT max(line) FROM notes;
 --> b
+SET fs.trash.interval=60;
+--> FAILED: ...fs.trash.interval has no effect on a running context...
+SET fs.defaultFS=hdfs://other.invalid;
+--> FAILED: Changing the file system in a session is not supported...
 SET hive.local.time.zone=Asia/Tokyo; SELECT from_unixtime(0);
 --> 1970-01-01 09:00:00
 SET hive.metastore.uris=thrift://metastore.invalid:9083; CREATE TABLE elsewhere (a int);

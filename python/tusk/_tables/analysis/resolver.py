@@ -389,6 +389,8 @@ class Resolver:
         if name == "count" and not item.distinct and [type(arg) for arg in item.args] == [tree.Star]:
             args = [literal(1)]
         elif name in ("==", "=", "<=>") and len(names) == len(item.args):  # As in df.a == df.a.
+            if len(set(names)) == 1:
+                self.settings.require("comparisons of a column with itself")
             args = [self._name(arg, side) for side, arg in enumerate(names)]
         else:
             args, keywords = self._arguments(name, item.args)
@@ -452,7 +454,10 @@ class Resolver:
             raise refusal("A subquery in this place")
         outer = OuterScope(self.aggregated or self.scope)
         frame = self._plan_subquery(item.query, outer)
+        if frame.node.outer:
+            self.settings.require("correlated subqueries")
         if isinstance(item, tree.InSubquery):
+            self.settings.require("IN with a subquery")
             return subqueries.contains(self, frame, outer, [self.resolve(value) for value in item.values])
         if isinstance(item, tree.Exists):
             return subqueries.exists(frame.node, outer)

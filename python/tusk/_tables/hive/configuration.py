@@ -19,6 +19,7 @@ from tusk._tables.hadoop_keys import WAREHOUSE
 from tusk._tables.hive.messages import unsupported, warn
 from tusk._tables.settings import ZONE_KEY, Settings
 from tusk._tables.unsupported_settings import OF_HADOOP
+from tusk.context import SparkContext
 
 _AS_SPARKS = {
     EXTENDED_BOOLEANS: f"spark.sql.{EXTENDED_BOOLEANS}",  # Formats see only the keys of spark.sql.
@@ -52,7 +53,8 @@ _VARIABLE = re.compile(r"\$\{([^}$ ]+)\}")
 
 
 class Configuration:
-    def __init__(self, spark_conf: Any, settings: Settings) -> None:
+    def __init__(self, context: SparkContext, spark_conf: Any, settings: Settings) -> None:
+        self._context = context
         self._spark_conf = spark_conf
         self._before: dict[str, str | None] = {}  # What SET has replaced in the session's keys.
         of_site = settings.hadoop_keys.of_hive_site
@@ -94,6 +96,9 @@ class Configuration:
             raise analysis_error("", f"{key} cannot be set. Export the variable before hive starts.")
         if key == WAREHOUSE and value != self.values[key]:
             raise unsupported("Changing the warehouse in a session", f"Start hive with --hiveconf {key}={value}")
+        if key in ("fs.defaultFS", "fs.default.name"):
+            if value.rstrip("/") != (self._context._default_file_system() or "file:"):
+                raise unsupported("Changing the file system in a session", f"Use --conf spark.hadoop.{key}={value}")
         if _DEFAULTS.get(key) in ("true", "false") and value.lower() not in ("true", "false"):
             raise analysis_error("", f"{key} must be true or false, not {value!r}.")
         is_known = key in self._defaults or _HARMLESS.fullmatch(f"{key}={value}".lower())
@@ -102,7 +107,7 @@ class Configuration:
         elif key in _AS_SPARKS or key in _OF_TABLES:
             self._pass_on(_AS_SPARKS.get(key, key), None if (key, value) == ("hive.local.time.zone", "LOCAL") else value)
         elif key.startswith((*_OF_HADOOP, "spark.")) and not is_known:
-            self._spark_conf.set(key, value)  # It refuses a protection that is lacking.
+            self._context._hadoop.check_late(key.removeprefix("spark.hadoop."), value)
             warn(f"{key} has no effect in tusk hive")
         self.values[key] = value
 

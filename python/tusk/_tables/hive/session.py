@@ -58,7 +58,7 @@ class HiveSession(Session):
         for key, value in HIVE_RULES.items():
             self.conf.set(key, value)
         self.catalog = HiveCatalog(self)
-        self.hive_conf = Configuration(self.conf, self.settings)
+        self.hive_conf = Configuration(self.context, self.conf, self.settings)
         self.macros: dict[str, Macro] = {}
         self.added_files: list[str] = []  # The URIs of ADD FILE.
 
