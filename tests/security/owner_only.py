@@ -1,6 +1,6 @@
 """Finds every socket that listens on this host, and asks each in its own protocol: as its owner Ann, and as Bo.
 
-It runs as root, and takes an account's id for each request. The kernel records it in the sockets that are made meanwhile.
+It runs as root, and takes an account's id for each request. The kernel records that id in each new socket.
 """
 
 import collections
