@@ -21,10 +21,16 @@ if not logging.getLogger("botocore").level:
     logging.getLogger("botocore").setLevel(logging.WARNING)
 
 
+class _QuickLoader(Loader):
+    def list_available_services(self, type_name: str) -> list[str]:
+        """botocore would look into the folders of hundreds of services, which takes a quarter of its start."""
+        return [name for folder in self.search_paths if os.path.isdir(folder) for name in os.listdir(folder)]
+
+
 @functools.cache
 def _loader() -> Loader:
     """It keeps the descriptions of the services, which take long to read."""
-    return Loader()
+    return _QuickLoader()
 
 
 class Session(botocore.session.Session):
