@@ -1,5 +1,6 @@
-"""Where a path without a scheme leads under a local master, and which folders nothing may empty."""
+"""Where a path without a scheme leads under a local master, which folders nothing may empty, and the trash."""
 
+import json
 import os
 import shutil
 import subprocess
@@ -8,6 +9,7 @@ from pathlib import Path
 import pytest
 from pyspark.ml.feature import Binarizer
 from pyspark.sql import SparkSession
+from pyspark.sql.types import StructType
 from tusk import SparkConf, SparkContext
 from tusk.testing import Cluster
 
@@ -16,7 +18,9 @@ PROTECTED = "/protected,/above/protected,/parts/k=1,/user/hive/warehouse/guarded
 
 @pytest.fixture(scope="module")
 def dfs(scratch):
-    with Cluster(1, {"dfs.replication": 1, "fs.protected.directories": PROTECTED}) as cluster:
+    with Cluster(
+        1, {"dfs.replication": 1, "fs.trash.interval": 1440, "fs.protected.directories": PROTECTED}
+    ) as cluster:
         yield cluster
 
 
@@ -166,3 +170,69 @@ def test_a_protected_folder_is_not_emptied(spark):
         with pytest.raises(Exception, match="fs.protected.directories"):
             other.sql(statement)
     assert other.table("guarded").collect() == [(1,)]
+
+
+def hive(dfs, script):
+    options = ["--master", "local[1]", f"-Dspark.hadoop.fs.defaultFS={dfs.uri}", "-Dspark.tusk.sql.testPath=small"]
+    return subprocess.run(["tusk", "hive", "-S", *options], input=script, capture_output=True, text=True)
+
+
+def test_what_hive_deletes_goes_to_the_trash_unless_it_is_purged(dfs):
+    done = hive(
+        dfs,
+        """
+        CREATE DATABASE bin; USE bin;
+        CREATE TABLE t (word STRING) PARTITIONED BY (k INT);
+        INSERT INTO t VALUES ('overwritten', 1), ('truncated', 2), ('partition', 3), ('purged', 4), ('table', 5);
+        INSERT OVERWRITE TABLE t PARTITION (k = 1) VALUES ('loaded-over');
+        INSERT OVERWRITE DIRECTORY '/exported' SELECT 'directory';
+        INSERT OVERWRITE DIRECTORY '/exported' SELECT 'loaded';
+        LOAD DATA INPATH '/exported' OVERWRITE INTO TABLE t PARTITION (k = 1);
+        TRUNCATE TABLE t PARTITION (k = 2);
+        ALTER TABLE t DROP PARTITION (k = 3);
+        ALTER TABLE t DROP PARTITION (k = 4) PURGE;
+        DROP TABLE t;
+        CREATE TABLE p AS SELECT 'purged' word; DROP TABLE p PURGE;
+        CREATE TABLE a TBLPROPERTIES ('auto.purge' = 'true') AS SELECT 'purged' word; TRUNCATE TABLE a;
+        CREATE TABLE d AS SELECT 'database' word; DROP DATABASE bin CASCADE;
+    """,
+    )
+    assert done.returncode == 0, done.stderr
+    words = "database directory loaded loaded-over overwritten partition table truncated"
+    tables = ".Trash/Current/user/hive/warehouse/bin.db"
+    files = [
+        line.split()[-1]
+        for line in shell("-ls", "-R", tables, ".Trash/Current/exported").splitlines()
+        if line[0] == "-"
+    ]
+    assert sorted(shell("-cat", *files).split()) == words.split()
+    assert shell("-cat", f"{tables}/t*/k=3/000000_0") == "partition\n"
+
+
+def test_a_table_that_owns_its_location_is_dropped_with_its_files(dfs):
+    tables = {
+        "managed": "TABLE {} (n INT) LOCATION '/lab/{}'",
+        "purged": "EXTERNAL TABLE {} (n INT) LOCATION '/lab/{}' TBLPROPERTIES ('external.table.purge' = 'true')",
+        "external": "EXTERNAL TABLE {} (n INT) LOCATION '/lab/{}'",
+    }
+    script = "".join(
+        f"CREATE {text.format(name, name)}; INSERT INTO {name} VALUES (1); ALTER TABLE {name} RENAME TO t; DROP TABLE t;"
+        for name, text in tables.items()
+    )
+    put("/lab/older/rows", "/user/carl/notes")
+    older = {
+        "version": 1,
+        "schema": StructType().add("n", "integer").jsonValue(),
+        "format": "hive-text",
+        "is_hive": True,
+    }
+    older.update(location=f"{dfs.uri}/lab/older", properties={"external.table.purge": "true"})
+    Path("older.json").write_text(json.dumps(older))
+    shell("-mkdir", "-p", "/user/hive/warehouse/_catalog/default")
+    shell("-put", "older.json", "/user/hive/warehouse/_catalog/default")
+    done = hive(
+        dfs,
+        f"{script} DESCRIBE older; DROP TABLE older; CREATE TABLE home (n INT) LOCATION '/user/carl'; DROP TABLE home;",
+    )
+    assert done.stdout.split() == ["n", "int"] and done.stderr.count("FAILED") == 1 and "home of carl" in done.stderr
+    assert shell("-ls", "-C", "/lab", "/user/carl").split() == ["/lab/external", "/lab/older", "/user/carl/notes"]

@@ -14,7 +14,7 @@ from typing import NamedTuple
 from urllib.parse import quote
 
 from tusk._client.errors import analysis_error, error
-from tusk._fs import deletions, partition_names, pending_commits, s3_manifests, staging
+from tusk._fs import deletions, partition_names, pending_commits, s3_manifests, staging, trash
 from tusk._fs import file_systems as fs
 from tusk._fs.deletions import Deletion
 from tusk._fs.pending_commits import PENDING, SUCCESS, UNDECIDED
@@ -46,6 +46,7 @@ class Change:
     new_folders: Sequence[str] = ()
     definition: Definition | None = None
     check: Callable[[], None] | None = None  # It is called while other writers are locked out, and may raise.
+    uses_trash: bool = False
     rescue: Rescue | None = None  # S3 moves no files, and does not call it.
 
 
@@ -242,7 +243,7 @@ class Write:
         return True
 
     def _rescue(self) -> Rescue | None:
-        return self._change.rescue
+        return fs.move_to_trash if self._change.uses_trash and trash.prepare(self._target) else self._change.rescue
 
     def _rescue_all(self, rescue: Rescue, old_files: dict[str, str]) -> None:
         """The commit has taken effect, so it must not fail any more."""

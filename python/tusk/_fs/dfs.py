@@ -132,6 +132,12 @@ class Dfs:
     def rename(self, source: str, target: str, replace: bool) -> None:
         self._on_path("hdfsTuskRename", source, _encoded(target), replace)
 
+    def prepare_trash(self, path: str) -> bool:
+        return self._on_path("hdfsTuskPrepareTrash", path) == 1
+
+    def move_to_trash(self, path: str, deleted_as: str) -> None:
+        self._on_path("hdfsTuskMoveToTrash", path, _encoded(deleted_as))
+
     def delete(self, path: str, recursive: bool) -> None:
         try:
             self._on_path("hdfsDelete", path, recursive)

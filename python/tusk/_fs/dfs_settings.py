@@ -102,7 +102,7 @@ def encode(get: Callable[[str, str], str], login: str = "") -> str:
 
     In secure mode the user is `login`, whatever the environment says.
     """
-    names = [*CLIENT_KEYS, *LOGIN_FILE_KEYS, *_LOGIN_KEYS, EPHEMERAL_KEY]
+    names = [*CLIENT_KEYS, *LOGIN_FILE_KEYS, *_LOGIN_KEYS, EPHEMERAL_KEY, "fs.trash.interval"]
     services = get("dfs.nameservices", "").replace(",", " ").split()
     services += re.findall("^hdfs://([^:/]+)", get("fs.defaultFS", ""))
     for service in services:

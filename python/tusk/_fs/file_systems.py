@@ -256,6 +256,18 @@ def make_folders(uri: str) -> None:
     system.make_folders(path)
 
 
+def prepare_trash(dfs_uri: str) -> bool:
+    """Makes the user's trash. Returns False if the DFS keeps none, or if the URI is in it."""
+    system, path = _resolve(dfs_uri)
+    return system.prepare_trash(path)
+
+
+def move_to_trash(dfs_uri: str, deleted_as: str) -> None:
+    """In the trash it gets the path of the URI `deleted_as`."""
+    system, path = _resolve(dfs_uri)
+    system.move_to_trash(path, split_uri(deleted_as)[1])
+
+
 def set_permission(uri: str, permission: int) -> None:
     system, path = _resolve(uri)
     system.set_permission(path, permission)

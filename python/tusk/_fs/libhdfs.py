@@ -49,6 +49,8 @@ _SIGNATURES: dict[str, tuple] = {
     "hdfsTuskCreateNew": (c_void_p, c_void_p, c_char_p),
     "hdfsTuskRename": (c_int, c_void_p, c_char_p, c_char_p, c_int),
     "hdfsTuskCopyAccess": (c_int, c_void_p, c_char_p, c_char_p),
+    "hdfsTuskPrepareTrash": (c_int, c_void_p, c_char_p),
+    "hdfsTuskMoveToTrash": (c_int, c_void_p, c_char_p, c_char_p),
     "hdfsTuskWaitForNameNode": (None, c_int),
     "hdfsTuskFileLength": (c_int64, c_void_p),
     "hdfsDisconnect": (c_int, c_void_p),

@@ -198,10 +198,10 @@ class _Call:
         return self._catalog.frame(table.parts)
 
     def drop_table(self) -> None:
-        self._catalog.drop(self._name, False, self._request.if_exists)
+        self._catalog.drop(self._name, False, self._request.if_exists, self._request.purge)
 
     def drop_view(self) -> None:
-        self._catalog.drop(parse_name(self._request.view_name), True, self._request.if_exists)
+        self._catalog.drop(parse_name(self._request.view_name), True, self._request.if_exists, purges=False)
 
     def drop_temp_view(self) -> bool:
         return self._catalog.drop_view((self._request.view_name,))

@@ -253,6 +253,14 @@ class Catalog:
         managed_folders.unpark(table, home)
         return home
 
+    def uses_trash(self, table: Table) -> bool:
+        """Whether a DROP moves its files to the trash, if there is one."""
+        return not (table.has_property("auto.purge") or table.has_property("skip.trash"))
+
+    def overwrites_to_trash(self, table: Table) -> bool:
+        """Hive's overwrites and truncations use the trash too, and Spark's do not."""
+        return self.session.settings.is_hive and self.uses_trash(table)
+
     def place(self, table: Table, path: str) -> None:
         if table.location and table.location != self.session.uri(path):
             raise analysis_error("", f"{quoted(*table.parts)} has two locations, {table.location} and {path}.")
@@ -337,7 +345,7 @@ class Catalog:
         """A DataFrame may outlive its table. It must not take a successor's files for no rows, or for nulls."""
         now = self.store.table(table.database, table.name)
         if now is None or now.query or self.home(now) != home:
-            is_valid = bool(table.location)
+            is_valid = not table.owns_files
         elif now.created_ms == table.created_ms:
             is_valid = True
         else:
@@ -453,7 +461,7 @@ class Catalog:
         homes = [self.home(table) for table in tables]
         with contextlib.ExitStack() as folders:
             for table, home in zip(tables, homes):
-                folders.enter_context(managed_folders.dropping(table, home))
+                folders.enter_context(managed_folders.dropping(self.store, table, home, self.uses_trash(table)))
             self.store.remove_database(database.name)
         for table, home in zip(tables, homes):
             self.forget(table, home)
@@ -461,7 +469,7 @@ class Catalog:
             with contextlib.suppress(OSError):  # It holds files of no table.
                 file_systems.delete(self.store.folder(database), recursive=False)
 
-    def drop(self, parts: Parts, is_view: bool, if_exists: bool) -> None:
+    def drop(self, parts: Parts, is_view: bool, if_exists: bool, purges: bool) -> None:
         if self.drop_view(parts):
             return
         table = self.find(parts)
@@ -474,7 +482,7 @@ class Catalog:
             raise analysis_error("WRONG_COMMAND_FOR_OBJECT_TYPE", text)
         else:
             home = self.home(table)
-            with managed_folders.dropping(table, home):
+            with managed_folders.dropping(self.store, table, home, self.uses_trash(table) and not purges):
                 self.store.remove_table(table)
             self.forget(table, home)
 

@@ -293,7 +293,7 @@ class Definitions(ClauseParser):
         how = self.accept("PURGE") if word in ("TABLE", "VIEW") else self.accept("CASCADE", "RESTRICT")
         self.end()
         if word in ("TABLE", "VIEW"):
-            self.catalog.drop(parts, word == "VIEW", if_exists)
+            self.catalog.drop(parts, word == "VIEW", if_exists, how == "PURGE")
         else:
             self.catalog.drop_database(parts, if_exists, how == "CASCADE")
 
@@ -339,9 +339,9 @@ class Definitions(ClauseParser):
             self.accept(",")
         if not wanted:
             raise self.unexpected()
-        self.accept("PURGE")
+        purges = bool(self.accept("PURGE"))
         self.end()
         if clause.startswith("ADD"):
             partitions.add(self.catalog, table, wanted)
         else:
-            partitions.drop(self.catalog, table, wanted, "IF" in clause)
+            partitions.drop(self.catalog, table, wanted, "IF" in clause, purges)

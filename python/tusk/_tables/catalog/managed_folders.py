@@ -13,9 +13,11 @@ import sys
 from collections.abc import Iterator
 
 from tusk._client.errors import analysis_error
-from tusk._fs import commits, protected_folders, s3_commits, staging
+from tusk._fs import commits, protected_folders, s3_commits, staging, trash
 from tusk._fs import file_systems as fs
 from tusk._tables.catalog.store import Store, Table
+
+_TO_KEEP = "To keep the files, first set the table's properties EXTERNAL=TRUE and external.table.purge=false in `hive`."
 
 
 def _prefix(table: Table) -> str:
@@ -24,7 +26,7 @@ def _prefix(table: Table) -> str:
 
 def current(table: Table, home: str) -> str:
     """Returns where the rows are. `home` is where they belong."""
-    if table.kind == "MANAGED" and not fs.is_s3(home) and not fs.status(home):
+    if table.owns_files and not fs.is_s3(home) and not fs.status(home):
         for entry in fs.children(fs.parent(home)):
             if entry.name.startswith(_prefix(table)) and table.name in entry.name.split("-")[2:]:
                 return entry.uri
@@ -38,7 +40,9 @@ def unpark(table: Table, home: str) -> None:
 
 
 def check_deletable(folder: str) -> None:
-    protected_folders.check(folder, "To keep the files, make the table external in `hive` first.")
+    if fs.is_s3(folder) and fs.parent(folder) == folder:
+        raise analysis_error("", f"Deleting {folder} would delete all objects of the bucket. {_TO_KEEP}")
+    protected_folders.check(folder, _TO_KEEP)
     _check_rights(folder)
 
 
@@ -63,10 +67,14 @@ def _check_rights(folder: str) -> None:
             _check_rights(entry.uri)
 
 
-def delete_unused(uri: str) -> None:
+def delete_unused(uri: str, in_trash_as: str = "") -> None:
     """The statement has taken effect, so it must not fail any more."""
     try:
-        fs.delete(uri)
+        if in_trash_as:
+            with contextlib.suppress(FileNotFoundError):
+                fs.move_to_trash(uri, in_trash_as)
+        else:
+            fs.delete(uri)
     except OSError as failure:
         print(f"warning: {fs.shown(uri)} is no longer needed, but could not be deleted: {failure}", file=sys.stderr)
 
@@ -84,21 +92,25 @@ def _parked(table: Table, home: str, new_name: str) -> Iterator[str]:
 
 
 def _has_folder(table: Table, home: str) -> bool:
-    return table.kind == "MANAGED" and fs.status(home) is not None
+    """Whether it has one that is named after it."""
+    return table.kind == "MANAGED" and not table.location and fs.status(home) is not None
 
 
 @contextlib.contextmanager
-def dropping(table: Table, home: str) -> Iterator[None]:
+def dropping(store: Store, table: Table, home: str, uses_trash: bool) -> Iterator[None]:
     """Deletes the rows if the body, which removes the table from the catalog, succeeds."""
     unpark(table, home)
-    if not _has_folder(table, home):
+    found = fs.status(home) if table.owns_files else None
+    if not found or (table.location and not found.is_folder):
         yield
         return
+    store.check_outside(home)
     commits.settle(home)
     check_deletable(home)
+    goes_to_trash = uses_trash and bool(fs.children(home)) and trash.prepare(home)
     with contextlib.nullcontext(home) if fs.is_s3(home) else _parked(table, home, "") as folder:
         yield
-    delete_unused(folder)
+    delete_unused(folder, home if goes_to_trash else "")
 
 
 def _rename_by_copying(store: Store, table: Table, home: str, new_name: str) -> None:

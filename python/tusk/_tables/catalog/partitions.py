@@ -96,9 +96,14 @@ def whole_path(table: Table, values: Values) -> str:
     return path_of(table.partition_by, values)
 
 
-def _commit(catalog: Catalog, table: Table, deletion: Deletion, new_folders: Sequence[str] = ()) -> None:
+def _commit(
+    catalog: Catalog, table: Table, deletion: Deletion, new_folders: Sequence[str] = (), uses_trash: bool = False
+) -> None:
     root = catalog.writable_folder(table)
-    change = Change(deletion, new_folders=new_folders, check=partial(catalog.check_unchanged, table))
+    if deletion.everything:
+        catalog.store.check_outside(root)
+    check = partial(catalog.check_unchanged, table)
+    change = Change(deletion, new_folders=new_folders, check=check, uses_trash=uses_trash)
     writes.commit_without_files(root, change)
     catalog.session.caches.refresh(root)
 
@@ -147,30 +152,32 @@ def _unlink(catalog: Catalog, table: Table, wanted: Sequence[Values]) -> bool:
     return True
 
 
-def drop(catalog: Catalog, table: Table, wanted: Sequence[Values], may_be_missing: bool) -> None:
+def drop(catalog: Catalog, table: Table, wanted: Sequence[Values], may_be_missing: bool, purges: bool) -> None:
     if table.links and _unlink(catalog, table, wanted):
         return
-    if table.location:  # Spark forgets the partition and keeps its files. Here the folder is the partition.
+    if not table.owns_files:  # Spark forgets the partition and keeps its files. Here the folder is the partition.
         raise refusal("Dropping a partition of an external table")
     named = [typed(catalog, table, values, deletes=True) for values in wanted]
     if not may_be_missing:
         for values in named:
             check_exists(catalog, table, values)
-    _commit(catalog, table, Deletion(columns=table.partition_columns, named=named))
+    deletion = Deletion(columns=table.partition_columns, named=named)
+    _commit(catalog, table, deletion, uses_trash=catalog.uses_trash(table) and not purges)
 
 
 def truncate(catalog: Catalog, table: Table, wanted: Values | None) -> None:
-    if table.location:
+    if not table.owns_files:
         text = f"Operation not allowed: TRUNCATE TABLE on external tables: {quoted(*table.parts)}."
         raise analysis_error("", text)
     linked_partitions.check_untouched(table, typed(catalog, table, wanted or {}))
     if wanted is None:
-        _commit(catalog, table, Deletion(everything=True, keeps_folders=bool(table.partition_by)))
-        return
-    values = typed(catalog, table, wanted, deletes=True)
-    if len(values) == len(table.partition_by):
-        check_exists(catalog, table, values)
-    _commit(catalog, table, Deletion(columns=table.partition_columns, named=[values], keeps_folders=True))
+        deletion = Deletion(everything=True, keeps_folders=bool(table.partition_by))
+    else:
+        values = typed(catalog, table, wanted, deletes=True)
+        if len(values) == len(table.partition_by):
+            check_exists(catalog, table, values)
+        deletion = Deletion(columns=table.partition_columns, named=[values], keeps_folders=True)
+    _commit(catalog, table, deletion, uses_trash=catalog.overwrites_to_trash(table))
 
 
 def _unused_name(name: str, taken: set[str]) -> str:
@@ -205,7 +212,7 @@ def load(catalog: Catalog, table: Table, source: str, moves: bool, overwrite: bo
             raise analysis_error("", f"Another program has just loaded a file of the same name into {folder}.")
 
     deletion = saving.overwritten(catalog, table, values) if overwrite else Deletion()
-    with writes.begin(root, Change(deletion, check=check)) as write:
+    with writes.begin(root, Change(deletion, check=check, uses_trash=catalog.overwrites_to_trash(table))) as write:
         write.stage()
         staged = below(write.staging, path)
         file_systems.make_folders(staged)

@@ -20,7 +20,7 @@ from tusk._tables.analysis.frames import Frame
 from tusk._tables.catalog import linked_partitions, managed_folders, not_null, table_settings
 from tusk._tables.catalog.assignments import Assignment
 from tusk._tables.catalog.catalog import Catalog, already_exists
-from tusk._tables.catalog.store import Table
+from tusk._tables.catalog.store import PURGE, Table
 from tusk._tables.files import kept_files, listing
 from tusk._tables.plan.data_types import DECLARED_TYPE, STRING
 from tusk._tables.settings import ANSI_KEY
@@ -95,13 +95,14 @@ def _replaced(catalog: Catalog, table: Table, old: Table | None) -> Deletion | N
 def _create_filled(catalog: Catalog, table: Table, rows: Frame, old: Table | None, replaces: bool) -> None:
     folder = catalog.home(table)
     old_folder = catalog.writable_folder(old) if old else folder
-    obsolete = old_folder if old and not old.location else folder
+    obsolete = old_folder if old and old.owns_files else folder
     if obsolete != folder:
         if folder.startswith(f"{obsolete}/"):
             raise analysis_error("", f"{folder} is inside the table that it is to replace. Drop that table first.")
         if kept_files.has_rows_of(rows.node, obsolete):
             text = f"{quoted(*table.parts)} cannot move to another folder while it is read. Write a new table."
             raise analysis_error("UNSUPPORTED_OVERWRITE.TABLE", text)
+        catalog.store.check_outside(obsolete)
         managed_folders.check_deletable(obsolete)
     deletion = _replaced(catalog, table, old) if replaces else None
 
@@ -141,6 +142,7 @@ def create_table(catalog: Catalog, table: Table, rows: Frame | None = None, mode
     if rows is not None:
         table.schema = StructType([_column_for(catalog, field) for field in rows.schema])
     catalog.complete(table)
+    table.is_purged = table.has_property(PURGE)
     if not table.location:
         catalog.store.check_outside(catalog.home(table))
     try:
@@ -208,4 +210,5 @@ def insert(catalog: Catalog, table: Table, frame: Frame, overwrite: bool, how: A
     deletion = overwritten(catalog, table, fixed) if overwrite else Deletion()
     # A partition that is named in full exists afterwards, even without rows.
     named = [path_of(table.partition_by, fixed)] if fixed and len(fixed) == len(table.partition_by) else []
-    _write(catalog, table, rows_to_insert(table, frame, how, fixed), Change(deletion, new_folders=named, check=check))
+    change = Change(deletion, new_folders=named, check=check, uses_trash=catalog.overwrites_to_trash(table))
+    _write(catalog, table, rows_to_insert(table, frame, how, fixed), change)

@@ -15,9 +15,11 @@ from pyspark.sql.types import StructField, StructType
 
 from tusk._client.errors import analysis_error, error, quoted, refusal
 from tusk._fs import commits, file_systems, staging
+from tusk._properties import is_true
 from tusk._tables.formats import WITH_COLUMN_NAMES, udts
 
 VERSION = 1
+PURGE = "external.table.purge"
 _STATISTICS = "statistics"
 _FILE_SYSTEM = "tusk.fileSystem"  # A stored property, and no field, so that earlier releases can read the file.
 _NAME = re.compile(r"[A-Za-z0-9_]+")
@@ -61,6 +63,8 @@ class Table:
     is_relative: bool = False  # Spark would have put this location below the warehouse, away from other files.
     links: list[Link] = field(default_factory=list)
     dropped: list[str] = field(default_factory=list)  # The folders that dropped partitions have left behind.
+    is_managed: bool = False  # Although it has a location.
+    is_purged: bool = False  # It has been given external.table.purge by a release that obeys it.
 
     @property
     def partition_columns(self) -> list[StructField]:
@@ -68,7 +72,15 @@ class Table:
 
     @property
     def kind(self) -> str:
-        return "VIEW" if self.query else "EXTERNAL" if self.location else "MANAGED"
+        return "VIEW" if self.query else "EXTERNAL" if self.location and not self.is_managed else "MANAGED"
+
+    @property
+    def owns_files(self) -> bool:
+        """Whether its files are deleted with it, and with its partitions."""
+        return self.kind == "MANAGED" or self.is_purged
+
+    def has_property(self, key: str) -> bool:
+        return is_true(self.properties.get(key))
 
     @property
     def parts(self) -> tuple[str, ...]:
@@ -176,7 +188,7 @@ class Store:
 
     def definition(self, table: Table, replace: bool) -> contextlib.AbstractContextManager[commits.Definition]:
         fields = {**vars(table), "schema": table.schema.jsonValue()}
-        for optional in ("is_relative", "is_strict", "links", "dropped"):
+        for optional in ("is_relative", "is_strict", "links", "dropped", "is_managed", "is_purged"):
             if not fields[optional]:
                 del fields[optional]
         return self._draft((table.database, table.name), fields, replace)

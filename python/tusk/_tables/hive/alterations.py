@@ -13,7 +13,7 @@ from tusk._fs import commits, file_systems, partition_names
 from tusk._fs.partition_names import Values
 from tusk._tables.analysis import projections as P
 from tusk._tables.catalog import linked_partitions, not_null, partitions
-from tusk._tables.catalog.store import Link, Table
+from tusk._tables.catalog.store import PURGE, Link, Table
 from tusk._tables.files import listing
 from tusk._tables.hive import avro_schemas, storage
 from tusk._tables.hive.definitions import HiveDefinitions
@@ -145,26 +145,30 @@ class Alterations(HiveDefinitions):
             self._set_external(table, properties.pop("EXTERNAL").upper() == "TRUE")
         table.comment = properties.pop("comment", table.comment)
         table.properties.update(properties)
+        if PURGE in properties:
+            table.is_purged = table.has_property(PURGE)
         storage.apply_properties(table, properties, of_serde=False)
 
     def _set_external(self, table: Table, is_external: bool) -> None:
         folder = self.catalog.writable_folder(table)
-        if not is_external and folder != self.catalog.home(dataclasses.replace(table, location=None)):
-            raise unsupported("A managed table outside its database's folder", _COPY)
         if not is_external:
             linked_partitions.check_untouched(table, {})
-        table.location = folder if is_external else None
+        is_default = folder == self.catalog.home(dataclasses.replace(table, location=None))
+        table.location = None if is_default and not is_external else folder
+        table.is_managed = not is_external and not is_default
 
     def _unset_properties(self, table: Table) -> None:
         if_exists = self.accept("IF EXISTS")
         for key in self.listed(self.key):
             if key in table.properties:
                 del table.properties[key]
+                table.is_purged &= key != PURGE
                 storage.remove_property(table, key)
             elif not if_exists:
                 raise analysis_error("", f"{table.name} has no property {key}. See SHOW TBLPROPERTIES.")
 
     def _set_location(self, table: Table) -> None:
+        table.is_managed = table.kind == "MANAGED"
         table.location = None
         self.catalog.place(table, self.string())
 
@@ -192,12 +196,12 @@ class Alterations(HiveDefinitions):
         wanted = self._chosen_partitions(table)
         while self.accept(",") or self.sees("PARTITION"):
             wanted += self._chosen_partitions(table)
-        self.accept("PURGE")
+        purges = bool(self.accept("PURGE"))
         self.end()
-        if wanted and table.location:
+        if wanted and not table.owns_files:
             partitions.detach(self.catalog, table, wanted)
         elif wanted:
-            partitions.drop(self.catalog, table, wanted, may_be_missing=True)
+            partitions.drop(self.catalog, table, wanted, may_be_missing=True, purges=purges)
 
     def _chosen_partitions(self, table: Table) -> list[Values]:
         """Reads PARTITION (a < 1, b = 2), and returns the typed values of those that match."""
@@ -251,7 +255,7 @@ class Alterations(HiveDefinitions):
         return self.session.uri(path if is_absolute else f"{self.catalog.home(table)}/{path}")
 
     def _link(self, table: Table, values: Values, location: str) -> None:
-        if not table.location and f"{location}/".startswith(f"{self.catalog.home(table)}/"):
+        if table.owns_files and f"{location}/".startswith(f"{self.catalog.home(table)}/"):
             raise unsupported("A partition's LOCATION inside a managed table's folder", "Leave LOCATION out")
         table.links.append(Link(values=dict(values), location=location))
 
@@ -262,7 +266,7 @@ class Alterations(HiveDefinitions):
         source = self._partition_folder(table, values)
         target = self._partition_folder(table, self.partition_values())
         self.end()
-        if table.location or not table.partition_by:
+        if table.kind == "EXTERNAL" or not table.partition_by:
             raise unsupported("Renaming a partition of an external table", "Rename its folder with dfs -mv")
         if file_systems.is_s3(source):
             raise unsupported("Renaming a partition in S3", "Insert its rows into the new partition, and drop it")

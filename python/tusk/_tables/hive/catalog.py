@@ -79,6 +79,9 @@ class HiveCatalog(Catalog):
             return f"{self._temporaries.warehouse}/{table.database}.db/{table.name}"
         return super().home(table)
 
+    def uses_trash(self, table: Table) -> bool:
+        return (TEMPORARY not in table.options or bool(table.location)) and super().uses_trash(table)
+
     def forget_listings(self) -> None:
         """Hive lists a table's files for each statement, so it sees at once what `dfs -put` has added."""
         self._stored.clear()
@@ -88,5 +91,5 @@ class HiveCatalog(Catalog):
         with contextlib.suppress(OSError):  # The database exists now. Its first table reports what is wrong.
             file_systems.make_folders(self.store.folder(self.database(database.name)))
 
-    def drop(self, parts: tuple[str, ...], is_view: bool, if_exists: bool) -> None:
-        super().drop(parts, is_view, if_exists=True)
+    def drop(self, parts: tuple[str, ...], is_view: bool, if_exists: bool, purges: bool) -> None:
+        super().drop(parts, is_view, if_exists=True, purges=purges)

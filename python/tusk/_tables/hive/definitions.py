@@ -12,7 +12,7 @@ from tusk._tables.catalog.store import Table
 from tusk._tables.hive import avro_schemas, storage
 from tusk._tables.hive.catalog import TEMPORARY
 from tusk._tables.hive.constraints import Constraints
-from tusk._tables.hive.messages import unsupported, warn
+from tusk._tables.hive.messages import unsupported
 from tusk._tables.hive.queries import HiveQueryParser
 from tusk._tables.hive.values import LenientAssignment
 
@@ -46,8 +46,8 @@ class HiveDefinitions(HiveQueryParser, Constraints, Definitions):
             table.properties["transactional"] = "true"
         if table.properties.pop("EXTERNAL", "").upper() == "TRUE" or kind == "EXTERNAL":
             table.location = self.catalog.home(table)
-        elif table.location:
-            warn(f"{table.name} has a LOCATION, so it is external: DROP TABLE will keep its files")
+        else:
+            table.is_managed = bool(table.location)
         if rows:
             rows = rows.renamed([name.lower() for name in rows.names])
             table.schema = rows.schema

@@ -51,7 +51,7 @@ def _serde_properties(table: Table) -> dict[str, str]:
 def _parameters(catalog: Catalog, table: Table) -> dict[str, str]:
     known = statistics.current(catalog, table)
     facts = {
-        "EXTERNAL": "TRUE" if table.location else None,
+        "EXTERNAL": "TRUE" if table.kind == "EXTERNAL" else None,
         "comment": table.comment,
         "numRows": known.get("rows"),
         "totalSize": known.get("bytes"),
@@ -142,7 +142,7 @@ def create_clauses(catalog: Catalog, table: Table) -> Iterator[str]:
         return
     if table.format not in storage.CLASSES:
         raise unsupported(f"SHOW CREATE TABLE of Spark's table {table.name}", "Use tusk sql")
-    kind = "EXTERNAL TABLE" if table.location else "TABLE"
+    kind = "EXTERNAL TABLE" if table.kind == "EXTERNAL" else "TABLE"
     yield f"CREATE {kind} {quoted(table.name)}{_column_list(storage.data_columns(table))}"
     if table.comment:
         yield f"COMMENT '{_escaped(table.comment)}'"

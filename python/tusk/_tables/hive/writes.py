@@ -59,7 +59,8 @@ class Writes(HiveDefinitions):
         def write(rows: Frame) -> None:
             if target.format in ("hive-text", "hive-csv", "hive-sequence"):  # A join may give two columns one name.
                 rows = rows.renamed([f"_col{at}" for at in range(len(rows.fields))])
-            self.session.write(rows, target.format, uri, target.options, Change(Deletion(everything=True)))
+            change = Change(Deletion(everything=True), uses_trash=True)
+            self.session.write(rows, target.format, uri, target.options, change)
 
         return write
 
@@ -118,7 +119,7 @@ class Writes(HiveDefinitions):
 
     def _transactional_table(self, statement: str) -> Table:
         table = self.catalog.table(self.dotted_name(), statement)
-        if table.location or table.format != "orc" or not storage.allows_updates(table):
+        if table.kind != "MANAGED" or table.format != "orc" or not storage.allows_updates(table):
             cure = "Create a managed table STORED AS ORC TBLPROPERTIES ('transactional'='true')"
             raise analysis_error("", f"{statement} on {table.name}, which is not transactional. {cure}.")
         return table

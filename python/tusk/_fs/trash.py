@@ -1,0 +1,24 @@
+"""The DFS's trash, which exists with fs.trash.interval. Other file systems have none."""
+
+from __future__ import annotations
+
+import errno
+
+from tusk._client.errors import error
+from tusk._fs import file_systems as fs
+
+
+def prepare(uri: str) -> bool:
+    """Is called before anything is deleted at `uri`. Returns whether that must go to the trash."""
+    if not uri.startswith("hdfs:"):
+        return False
+    try:
+        return fs.prepare_trash(uri)
+    except OSError as failure:
+        if failure.errno not in (errno.EACCES, errno.EDQUOT):
+            raise
+        text = (
+            f"The files of {uri} cannot go to your trash: {failure}. "
+            "To delete them for good, add PURGE to a DROP, or set the table's property auto.purge to true."
+        )
+        raise error("SparkException", "", text) from None
