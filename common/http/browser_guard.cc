@@ -9,6 +9,7 @@
 #include "common/base/web_url.h"
 #include "common/config/configuration.h"
 #include "common/config/http_keys.h"
+#include "common/regex/linear_pattern.h"
 
 namespace tusk {
 namespace {
@@ -19,17 +20,14 @@ using SharedPatterns = std::vector<std::shared_ptr<const RE2>>;
 StatusOr<SharedPatterns> CompilePatterns(const std::vector<std::string>& texts,
                                          std::string_view key) {
   constexpr std::string_view kRegex = "regex:";
-  RE2::Options options(RE2::Quiet);
-  options.set_case_sensitive(false);
   SharedPatterns patterns;
   for (const std::string& text : texts) {
-    patterns.push_back(std::make_shared<const RE2>(
-        text.starts_with(kRegex) ? text.substr(kRegex.size())
-                                 : ReplaceAll(RE2::QuoteMeta(text), "\\*", ".*"),
-        options));
-    if (!patterns.back()->ok()) {
-      return InvalidArgumentError(std::string(key) + ": " + text + ": " + patterns.back()->error());
-    }
+    const std::string pattern = text.starts_with(kRegex)
+                                    ? text.substr(kRegex.size())
+                                    : ReplaceAll(RE2::QuoteMeta(text), "\\*", ".*");
+    auto compiled = regex::CompileLinearPattern("(?i)" + pattern);
+    if (!compiled.ok()) return compiled.status().WithContext(std::string(key) + ": " + text);
+    patterns.push_back(*std::move(compiled));
   }
   return patterns;
 }

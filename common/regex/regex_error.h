@@ -16,6 +16,10 @@ class RegexError : public std::runtime_error {
 
   RegexError(Kind kind, const std::string& message) : std::runtime_error(message), kind_(kind) {}
   Kind kind() const { return kind_; }
+  // The message, for a reader who is not told the kind.
+  std::string Reason() const {
+    return kind_ == Kind::kUnsupported ? std::string("not supported: ") + what() : what();
+  }
 
  private:
   Kind kind_;

@@ -26,6 +26,21 @@ std::string Atomic(const std::string& body) {
   return "(?>" + std::string(kNoSkipping) + "(?:" + body + "))";
 }
 
+// PCRE2 compiles a counted group by copying it.
+constexpr int64_t kMaxCopiedNodes = 100'000;
+
+// Refuses a pattern that would grow too large by that.
+int64_t CountNodesWithCopies(const Node& node) {
+  int64_t count = 1;
+  for (const Node& child : node.children) count += CountNodesWithCopies(child);
+  if (node.kind == Node::Kind::kRepetition && node.child().kind != Node::Kind::kCharacter) {
+    const int64_t copies = node.max == kUnbounded ? node.min : node.max;
+    if (copies > 1) count *= copies;
+    if (copies > 1 && count > kMaxCopiedNodes) ThrowUnsupported("so large a count on a group");
+  }
+  return count;
+}
+
 int CountGroups(const Node& node) {
   int count = node.kind == Node::Kind::kGroup && node.group != 0 ? 1 : 0;
   for (const Node& child : node.children) count += CountGroups(child);
@@ -80,6 +95,7 @@ class Translator {
   Translator(const Tree& tree, TranslationOptions options) : tree_(tree), options_(options) {}
 
   Translation Run() && {
+    CountNodesWithCopies(tree_.root);
     // With a back reference, the same position may fail once and match later.
     const bool may_remember = !Contains(tree_.root, Node::Kind::kBackReference);
     AddPattern(tree_.root, {.remembers_failures = options_.remembers_failures && may_remember});

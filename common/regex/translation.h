@@ -30,7 +30,7 @@ struct Translation {
 };
 
 struct TranslationOptions {
-  // The result is for another engine than PCRE2. The pattern must be plain.
+  // The result is for another engine than PCRE2. That engine rejects what it cannot run.
   bool for_automata = false;
   // The result is faster, and right only for texts in ASCII.
   bool for_ascii = false;

@@ -7,6 +7,7 @@
 #include "common/config/configuration.h"
 #include "common/config/http_keys.h"
 #include "common/config/webhdfs_keys.h"
+#include "common/regex/linear_pattern.h"
 #include "common/webhdfs/remote_exception.h"
 
 namespace tusk::webhdfs {
@@ -29,8 +30,8 @@ StatusOr<HttpResponse> ServeRequest(const ServiceOptions& options, const Operati
   } else if (!http.user && options.user_pattern &&
              !RE2::FullMatch(request.user, *options.user_pattern)) {
     return BadParameter("user.name", "Invalid value: \"" + request.user +
-                                         "\" does not belong to the domain " +
-                                         options.user_pattern->pattern());
+                                         "\" does not belong to the domain of " +
+                                         std::string(keys::kWebHdfsUserPattern.name));
   }
   if (request.doas == request.user) request.doas.clear();
   return operations(request);
@@ -43,11 +44,9 @@ StatusOr<ServiceOptions> ServiceOptions::FromConfiguration(const Configuration& 
   ASSIGN_OR_RETURN(options.enabled, conf.Get(keys::kWebHdfsEnabled));
   ASSIGN_OR_RETURN(options.default_user, conf.Get(keys::kHttpStaticUser));
   ASSIGN_OR_RETURN(const std::string pattern, conf.Get(keys::kWebHdfsUserPattern));
-  options.user_pattern = std::make_shared<const RE2>(pattern, RE2::Quiet);
-  if (!options.user_pattern->ok()) {
-    return InvalidArgumentError(options.user_pattern->error())
-        .WithContext(keys::kWebHdfsUserPattern.name);
-  }
+  auto compiled = regex::CompileLinearPattern(pattern);
+  if (!compiled.ok()) return compiled.status().WithContext(keys::kWebHdfsUserPattern.name);
+  options.user_pattern = *std::move(compiled);
   ASSIGN_OR_RETURN(options.guard, BrowserGuard::FromConfiguration(conf));
   return options;
 }

@@ -11,9 +11,7 @@ StatusOr<JavaRegex> JavaRegex::Compile(const std::string& pattern, int group) {
     compiled.matcher_ = std::make_shared<regex::Matcher>(pattern);
     compiled.matcher_->CheckUseOfGroup(group);
   } catch (const regex::RegexError& error) {
-    if (error.kind() == regex::RegexError::Kind::kInvalid)
-      return InvalidArgumentError(error.what());
-    return UnimplementedError(std::string("not supported: ") + error.what());
+    return InvalidArgumentError(error.Reason());
   }
   if (group < 0 || group > compiled.matcher_->group_count()) {
     return InvalidArgumentError("No group " + std::to_string(group));

@@ -12,6 +12,7 @@
 #include "common/base/log.h"
 #include "common/base/text.h"
 #include "common/net/owner_only.h"
+#include "common/regex/linear_pattern.h"
 #include "yarnlite/nodemanager/local_dirs.h"
 
 namespace tusk::yarnlite {
@@ -55,15 +56,14 @@ Status UnjarAndKeep(const std::string& jar, const std::string& directory,
   if (pattern.size() > kMaxPatternBytes) {
     return InvalidArgumentError("mapreduce.job.jar.unpack.pattern is longer than 64 KB");
   }
-  const RE2 wanted(pattern.empty() ? ".*" : pattern, RE2::Quiet);
+  const auto wanted = regex::CompileLinearPattern(pattern.empty() ? ".*" : pattern);
   if (!wanted.ok()) {
-    return InvalidArgumentError(
-        "its pattern cannot be used (" + wanted.error() +
-        "): write mapreduce.job.jar.unpack.pattern in RE2's syntax, without look-arounds");
+    return InvalidArgumentError("its pattern cannot be used (" + wanted.status().message() +
+                                "): change mapreduce.job.jar.unpack.pattern");
   }
   RETURN_IF_ERROR(
       UnpackArchive(jar, directory, MaxUnpackedBytes(directory),
-                    [&](const std::string& name) { return RE2::FullMatch(name, wanted); }));
+                    [&](const std::string& name) { return RE2::FullMatch(name, **wanted); }));
   std::error_code error;
   fs::rename(jar, directory + "/" + LocalName(directory), error);
   return error ? ErrnoError("rename " + jar, error.value()) : Status::Ok();

@@ -4,7 +4,6 @@
 #include <cstdio>
 #include <limits>
 #include <optional>
-#include <regex>
 #include <set>
 #include <string>
 #include <vector>
@@ -15,6 +14,7 @@
 #include "common/base/text.h"
 #include "common/config/configuration.h"
 #include "common/io/env.h"
+#include "common/regex/matcher.h"
 
 namespace tusk::cli {
 namespace {
@@ -53,7 +53,7 @@ struct Wanted {
   bool all_masters = false;
   std::string node;
   std::set<std::string> files;  // empty: all
-  std::vector<std::regex> patterns;
+  std::vector<std::shared_ptr<regex::Matcher>> patterns;
   std::optional<int64_t> size;
   std::string folder;
 
@@ -83,9 +83,10 @@ Status TakeMasters(const std::string& value, Wanted* wanted) {
 Status TakePatterns(const std::string& value, Wanted* wanted) {
   for (const std::string& word : SplitList(value)) {
     try {
-      wanted->patterns.emplace_back(word, std::regex::ECMAScript);
-    } catch (const std::regex_error&) {
-      return InvalidArgumentError("-log_files_pattern " + word + ": not a regular expression");
+      wanted->patterns.push_back(
+          std::make_shared<regex::Matcher>(word, /*matches_whole_text=*/true));
+    } catch (const regex::RegexError& error) {
+      return InvalidArgumentError("-log_files_pattern " + word + ": " + error.Reason());
     }
   }
   return Status::Ok();
@@ -149,9 +150,9 @@ bool Fits(const ContainerLog& log, const Wanted& wanted, int32_t last_attempt) {
     if (!wanted.all_masters && !named) return false;
   }
   if (!wanted.files.empty() && !wanted.files.contains(log.name)) return false;
-  return wanted.patterns.empty() ||
-         std::ranges::any_of(wanted.patterns, [&](const std::regex& pattern) {
-           return std::regex_match(log.name, pattern);
+  return wanted.patterns.empty() || std::ranges::any_of(wanted.patterns, [&](const auto& pattern) {
+           pattern->Start(log.name);
+           return pattern->Next();
          });
 }
 
