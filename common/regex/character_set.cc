@@ -38,6 +38,12 @@ const std::vector<CasedLetter>& CasedLetters() {
   return letters;
 }
 
+// Returns null for a character that no change of case affects.
+const CasedLetter* FindCasedLetter(char32_t character) {
+  const auto found = std::ranges::lower_bound(CasedLetters(), character, {}, &CasedLetter::letter);
+  return found != CasedLetters().end() && found->letter == character ? &*found : nullptr;
+}
+
 std::string Escaped(char32_t point) {
   if (point < 0x80 && std::iswalnum(point) != 0) return {static_cast<char>(point)};
   char text[16];
@@ -46,6 +52,14 @@ std::string Escaped(char32_t point) {
 }
 
 }  // namespace
+
+char32_t Folded(char32_t character, IgnoredCase ignored) {
+  if (ignored != IgnoredCase::kNone && character >= 'A' && character <= 'Z')
+    return character | 0x20;
+  const CasedLetter* letter =
+      ignored == IgnoredCase::kUnicode ? FindCasedLetter(character) : nullptr;
+  return letter == nullptr ? character : letter->folded;
+}
 
 CharacterSet::CharacterSet(std::vector<Range> ranges, std::string properties)
     : properties_(std::move(properties)) {
@@ -65,10 +79,8 @@ CharacterSet::CharacterSet(std::vector<Range> ranges, std::string properties)
 
 CharacterSet CharacterSet::OfLiteral(char32_t literal, IgnoredCase ignored, bool is_in_word) {
   if (ignored != IgnoredCase::kUnicode) return OfRange({literal, literal}, ignored);
-  const auto found = std::ranges::lower_bound(CasedLetters(), literal, {}, &CasedLetter::letter);
-  const bool has_case = found != CasedLetters().end() && found->letter == literal;
-  if (!has_case && !is_in_word) return CharacterSet({{literal, literal}});
-  const char32_t folded = has_case ? found->folded : literal;
+  if (FindCasedLetter(literal) == nullptr && !is_in_word) return CharacterSet({{literal, literal}});
+  const char32_t folded = Folded(literal, ignored);
   std::vector<Range> ranges = {{folded, folded}};
   for (const CasedLetter& each : CasedLetters()) {
     if (each.folded == folded) ranges.emplace_back(each.letter, each.letter);

@@ -17,6 +17,9 @@ inline constexpr char32_t kLastEscapedByte = 0xDFFDF;
 // The letters whose case is ignored: none, those of ASCII with (?i), and all with (?iu).
 enum class IgnoredCase { kNone, kAscii, kUnicode };
 
+// Characters that differ only in the ignored case have the same result.
+char32_t Folded(char32_t character, IgnoredCase ignored);
+
 class CharacterSet {
  public:
   using Range = std::pair<char32_t, char32_t>;  // the first and the last code point

@@ -22,11 +22,6 @@ constexpr uint32_t kMaxSteps = 200'000'000;
 constexpr size_t kInitialStackBytes = size_t{64} << 10;
 constexpr size_t kMaxStackBytes = size_t{256} << 20;
 
-bool AreEqualButForAsciiCase(char32_t left, char32_t right) {
-  const char32_t small = left | 0x20;
-  return left == right || (small >= 'a' && small <= 'z' && small == (right | 0x20));
-}
-
 std::string MessageOf(int error) {
   std::array<PCRE2_UCHAR, 256> message{};
   const int length = pcre2_get_error_message(error, message.data(), message.size());
@@ -93,7 +88,7 @@ class Pcre {
 class Matcher::Program {
  public:
   Program(Translation translation, uint32_t max_steps) : checks_(std::move(translation.checks)) {
-    // These two optimizations assume that a callout never fails.
+    // These optimizations assume that a callout never fails.
     uint32_t options = checks_.empty() ? 0 : PCRE2_NO_AUTO_POSSESS | PCRE2_NO_DOTSTAR_ANCHOR;
     for (const std::string& pattern : translation.patterns) {
       patterns_.emplace_back(pattern, options, max_steps);
@@ -136,8 +131,10 @@ class Matcher::Program {
         return position == look_behind_end_ ? kPassed : kFailed;
       case Check::Kind::kLastMatchEnd:
         return position == last_match_end_ ? kPassed : kFailed;
-      case Check::Kind::kAsciiCase:
-        return EndsWithGroup(block.offset_vector + 2 * check.number, position) ? kPassed : kFailed;
+      case Check::Kind::kReference:
+        return BeginReference(check, block) ? kPassed : kFailed;
+      case Check::Kind::kReferenceEnd:
+        return position == reference_end_ ? kPassed : kFailed;
       case Check::Kind::kFirstVisit:
         break;
     }
@@ -160,10 +157,14 @@ class Matcher::Program {
     return (code >= 0) != check.is_negated ? kPassed : kFailed;
   }
 
-  bool EndsWithGroup(const size_t* span, size_t position) const {
+  bool BeginReference(const Check& check, const pcre2_callout_block& block) {
+    const size_t* span = block.offset_vector + 2 * check.number;
+    if (check.number >= block.capture_top || span[0] == PCRE2_UNSET) return false;
     const std::u32string_view group = text_.substr(span[0], span[1] - span[0]);
-    const std::u32string_view again = text_.substr(position - group.size(), group.size());
-    return std::ranges::equal(group, again, AreEqualButForAsciiCase);
+    const std::u32string_view next = text_.substr(block.current_position, group.size());
+    reference_end_ = block.current_position + group.size();
+    const auto fold = [&](char32_t character) { return Folded(character, check.ignored_case); };
+    return std::ranges::equal(group, next, {}, fold, fold);
   }
 
   // Constant after construction.
@@ -174,6 +175,7 @@ class Matcher::Program {
   std::u32string_view text_;
   size_t last_match_end_ = 0;
   size_t look_behind_end_ = 0;
+  size_t reference_end_ = 0;
   std::vector<bool> visited_;
 };
 
@@ -186,8 +188,7 @@ Matcher::Matcher(std::string_view pattern, bool matches_whole_text)
     whole.children.push_back({.kind = Node::Kind::kAnchor, .anchor = R"(\z)"});
     tree_.root = std::move(whole);
   }
-  has_faster_ascii_form_ = Contains(tree_.root, Node::Kind::kWordBoundary) ||
-                           Contains(tree_.root, Node::Kind::kBackReference);
+  has_faster_ascii_form_ = Contains(tree_.root, Node::Kind::kWordBoundary);
   CurrentProgram();  // Errors must not wait for the first text.
   uncertain_groups_ = FindUncertainGroups(tree_);
 }

@@ -179,11 +179,12 @@ class Translator {
   std::string WriteBackReference(const Node& node, Scope scope) {
     if (scope.is_separate) ThrowUnsupported("a back reference in a look-behind of varying length");
     if (node.group > tree_.group_count) return "(?!)";
-    std::string reference = "\\g{" + std::to_string(node.group) + "}";
-    if (node.ignored_case == IgnoredCase::kNone) return reference;
-    reference = "(?i:" + reference + ")";
-    if (node.ignored_case == IgnoredCase::kUnicode || options_.for_ascii) return reference;
-    return reference + Callout({Check::Kind::kAsciiCase, static_cast<size_t>(node.group)});
+    if (node.ignored_case == IgnoredCase::kNone) return "\\g{" + std::to_string(node.group) + "}";
+    // PCRE2 has other rules of case, and version 10.47 crashes when it compiles such a reference.
+    const std::string begin = Callout({.kind = Check::Kind::kReference,
+                                       .number = static_cast<size_t>(node.group),
+                                       .ignored_case = node.ignored_case});
+    return begin + Atomic("(?s:.)*?" + Callout({Check::Kind::kReferenceEnd}));
   }
 
   std::string WriteLookBehind(const Node& node, Scope scope) {

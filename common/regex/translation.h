@@ -14,7 +14,8 @@ struct Check {
     kLookBehind,     // The pattern `number`, of this `width`, matches up to here.
     kLookBehindEnd,  // This is where the running look-behind must end.
     kLastMatchEnd,   // \G
-    kAsciiCase,      // The text before here is that of group `number`, but for ASCII's case.
+    kReference,      // The text of group `number` follows, but for the `ignored_case`.
+    kReferenceEnd,   // That text ends here.
     kFirstVisit,     // This search has not been at this check and position before.
   };
 
@@ -22,6 +23,7 @@ struct Check {
   size_t number = 0;
   Width width = {};
   bool is_negated = false;
+  IgnoredCase ignored_case = IgnoredCase::kNone;
 };
 
 struct Translation {

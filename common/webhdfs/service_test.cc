@@ -78,7 +78,8 @@ TEST_F(WebHdfsServiceTest, AnotherOriginGetsOnlyWhatCorsAllows) {
   EXPECT_EQ(StatusFor({{"Host", "localhost:1"}, {"Origin", "http://localhost:1"}}, "POST"), 200);
   EXPECT_EQ(StatusFor(app, "POST"), 403);
   conf_.Set("hadoop.http.cross-origin.enabled", "true");
-  conf_.Set("hadoop.http.cross-origin.allowed-origins", "regex:https://app[.]example");
+  conf_.Set("hadoop.http.cross-origin.allowed-origins",
+            "regex:^https://[a-z&&[^x]]\\p{Alpha}p[.]example$");
   EXPECT_EQ(Ask("GET", "/", "", app).headers.Get("Access-Control-Allow-Origin"),
             "https://app.example");
   EXPECT_EQ(StatusFor(app, "DELETE"), 403);

@@ -36,7 +36,7 @@ needed=$(find "$venv/lib/tusk/bin" "$venv/lib/tusk/lib" -type f ! -name '*.conf'
 if grep -qs '^12\.' /etc/debian_version; then
   [ "$tagged" -le 35 ] || fail "the wheel needs glibc 2.$tagged, and docs/install.md promises 2.35"
 fi
-for licence in {cloudpickle,pyspark-client,libarchive-dev,'libboost*-dev',nlohmann-json3-dev,'libssl3*'}.copyright common-licenses/Apache-2.0; do
+for licence in {cloudpickle,pyspark-client,libarchive-dev,libpcre2-dev,'libboost*-dev',nlohmann-json3-dev,'libssl3*'}.copyright common-licenses/Apache-2.0; do
   (cd "$venv/share/doc/tusk/bundled" && compgen -G "$licence" >/dev/null) || fail "the wheel has no licence $licence"
 done
 for python in "$venv/bin/python" "$scratch/linked/bin/python"; do

@@ -193,7 +193,7 @@ TEST_F(LocalizerTest, APatternUnpacksPartOfAJarAndKeepsTheJar) {
   source_.files["hdfs://n/job.jar"] = source_.files["hdfs://n/job.zip"] = Content(dir_.File("jar"));
   LocalResource resource = Resource("hdfs://n/job.jar", -1);
   resource.type = LocalResource::Type::kPattern;
-  resource.pattern = "(?:classes/|lib/).*|[A-Z&&[^N]]\\p{Lower}in$";
+  resource.pattern = "(?:classes/|[a-z&&[^x]]\\p{Lower}b/).*$|Main";
   ASSERT_OK_AND_ASSIGN(const auto part, Get(one_, resource));
   EXPECT_EQ(Content(part[0].path + "/job.jar"), Content(dir_.File("jar")));
   EXPECT_EQ(::access((part[0].path + "/lib/tool").c_str(), X_OK), 0);

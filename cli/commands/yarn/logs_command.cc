@@ -226,7 +226,11 @@ int RunLogs(Invocation& invocation) {
   if (!client.ok()) return Complain("logs", client.status());
   const StatusOr<HttpHeaders> login = LoginHeaders(invocation.conf);
   if (!login.ok()) return Complain("logs", login.status());
-  return PrintLogs(client->get(), *login, wanted);
+  try {
+    return PrintLogs(client->get(), *login, wanted);
+  } catch (const regex::RegexError& error) {
+    return Complain("logs", InvalidArgumentError("-log_files_pattern: " + error.Reason()));
+  }
 }
 
 }  // namespace
