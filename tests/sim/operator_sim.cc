@@ -250,10 +250,7 @@ class OperatorRun final : public SimRun {
         // safe mode while DataNodes have newer ones.
         if (rounds % 20 == 19 && pair_[i]->up() &&
             (copied_back_ || pair_[i]->namesystem()->blocks().HasNewerData())) {
-          const namenode::Caller superuser{.user = {.name = "hdfs"}};
-          CHECK(namenode::ops::SetSafeMode(*pair_[i]->namesystem(), superuser,
-                                           SafeModeAction::kForceExit)
-                    .ok());
+          ForceExit(pair_[i]->namesystem());
         }
       }
       if (!active.has_value() || !pair_[1 - *active]->up()) {
@@ -270,6 +267,18 @@ class OperatorRun final : public SimRun {
       Go(milliseconds(250));
     }
     if (sound()) Violated("the pair does not come back");
+  }
+
+  // The operator gives up the files that the namespace has forgotten, if it has noticed any.
+  void ForceExit(namenode::Namesystem* ns) {
+    if (ns->blocks().HasNewerData()) {
+      ReaderLock lock(ns->mu);
+      for (const SkippedIds& ids : ns->state.skipped) {
+        std::erase_if(living_, [&](BlockId block) { return ids.Has(block); });
+      }
+    }
+    const namenode::Caller superuser{.user = {.name = "hdfs"}};
+    CHECK(namenode::ops::SetSafeMode(*ns, superuser, SafeModeAction::kForceExit).ok());
   }
 
   // The journals may be purged up to the image that a NameNode had before it was given an older one.
