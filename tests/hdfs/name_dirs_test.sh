@@ -82,3 +82,13 @@ rm -r "$one"
 start
 expect_equal "$(tusk dfs -cat /imaged | tail -n 1)" 1000
 expect_failure tusk dfs -test -e /logged
+
+echo "each NameNode of a pair has its own copies"
+tusk cluster stop --dir "$cluster" >/dev/null
+start_cluster --ha --workers 1 -D dfs.replication=1 -D "dfs.namenode.edits.dir.ns1.nn1=$scratch/nn1" -D "dfs.namenode.edits.dir.ns1.nn2=$scratch/nn2"
+tusk dfs -mkdir /of-the-pair
+tusk dfsadmin -fetchImage "$scratch/unused" >/dev/null  # A checkpoint.
+tusk cluster stop --dir "$cluster" >/dev/null
+rm -r "$cluster"/namenode{,2}/current
+start
+tusk dfs -test -d /of-the-pair
