@@ -117,6 +117,7 @@ class CatalogTest(unittest.TestCase):
         self.rows("CREATE TABLE m (n INT, month INT) PARTITIONED BY (month)")
         folder = f"file://{self.folder}/w/m"
         self.overwriting("SELECT 1 n, explode(array('03', '04', '05')) month").parquet(folder, partitionBy="month")
+        self.rows("MSCK REPAIR TABLE m")
         self.rows("INSERT OVERWRITE m PARTITION (month = '003') VALUES (2); ALTER TABLE m DROP PARTITION (month = 4)")
         self.set("sources.partitionOverwriteMode", "dynamic")
         with self.assertRaisesRegex(Exception, "another spelling"):
@@ -156,7 +157,7 @@ class CatalogTest(unittest.TestCase):
         self.rows(f"CREATE TABLE lab (n INT, year INT) LOCATION '{folder}'; INSERT INTO lab VALUES (2, 2025)")
         self.assertEqual(self.rows("TABLE lab"), [(1, 2024), (2, 2025)])
         self.rows(f"CREATE TABLE wrong (n INT, k INT) PARTITIONED BY (k) LOCATION '{folder}'")
-        for text in ("TABLE wrong", "INSERT INTO wrong VALUES (3, 3)"):
+        for text in ("MSCK REPAIR TABLE wrong", "INSERT INTO wrong VALUES (3, 3)"):
             self.assertRaisesRegex(Exception, "CONFLICTING_PARTITION_COLUMN_NAMES", self.rows, text)
 
     def test_chars_that_others_wrote_are_padded(self):

@@ -47,6 +47,7 @@ class Change:
     definition: Definition | None = None
     check: Callable[[], None] | None = None  # It is called while other writers are locked out, and may raise.
     uses_trash: bool = False
+    announce: Callable[[Sequence[str]], None] | None = None  # It gets the new files' names before they are committed.
     rescue: Rescue | None = None  # S3 moves no files, and does not call it.
 
 

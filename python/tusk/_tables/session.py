@@ -31,6 +31,7 @@ from tusk._tables.catalog.assignments import Assignment
 from tusk._tables.catalog.catalog import Catalog
 from tusk._tables.executor import Executor
 from tusk._tables.files import kept_files, writes
+from tusk._tables.files.listing import PartitionTest
 from tusk._tables.files.scans import Files
 from tusk._tables.files.scratch import Scratch
 from tusk._tables.formats.binary_texts import binary_style
@@ -195,8 +196,10 @@ class Session:
         options: Mapping[str, str],
         schema: T.StructType | None,
         locate: Callable[[], str] | None = None,
+        partition_test: PartitionTest | None = None,
     ) -> Frame:
-        source = Files(self, format, uris, {key.lower(): value for key, value in options.items()}, schema, locate)
+        options = {key.lower(): value for key, value in options.items()}
+        source = Files(self, format, uris, options, schema, locate, partition_test)
         kept_files.add_reader(source)
         return Frame.of(source)
 

@@ -45,6 +45,7 @@ DEFAULTS = {
         "files.maxRecordsPerFile": "0",
         "function.concatBinaryAsString": "false",
         "function.eltOutputAsString": "false",
+        "hive.manageFilesourcePartitions": "true",
         "groupByOrdinal": "true",
         "legacy.charVarcharAsString": "false",
         "legacy.codingErrorAction": "false",

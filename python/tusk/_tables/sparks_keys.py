@@ -164,7 +164,6 @@ hive.convertMetastoreParquet.mergeSchema=false
 hive.dropPartitionByName.enabled=false
 hive.filesourcePartitionFileCacheSize=262144000
 hive.initializeMetastoreFormatClasses=true
-hive.manageFilesourcePartitions=true
 hive.metastorePartitionPruning=true
 hive.metastorePartitionPruningFallbackOnException=false
 hive.metastorePartitionPruningFastFallback=false

@@ -238,7 +238,7 @@ class _Call:
         self._catalog.refresh(self._name)
 
     def recover_partitions(self) -> None:
-        self._session.caches.refresh(self._catalog.location(self._catalog.table(self._name, "recoverPartitions")))
+        partitions.recover(self._catalog, self._catalog.table(self._name, "recoverPartitions"))
 
     def refresh_by_path(self) -> None:
         self._session.caches.refresh(self._session.uri(self._request.path))

@@ -16,7 +16,7 @@ from pyspark.errors import AnalysisException, SparkRuntimeException
 from pyspark.sql.types import CharType, StructType, VarcharType
 
 from tusk._client.errors import analysis_error, error, quoted, refusal, replaced_input
-from tusk._fs import deletions, file_systems, pending_commits, s3_manifests
+from tusk._fs import deletions, file_systems, pending_commits, s3_manifests, stream_logs
 from tusk._fs.partition_names import DEFAULT_PARTITION, folder_name
 from tusk._tables.analysis import projections as P
 from tusk._tables.analysis.frames import Frame
@@ -36,6 +36,7 @@ from tusk._tables.syntax.query_parser import QueryParser
 Parts = tuple[str, ...]
 CATALOG = "spark_catalog"
 GLOBAL = "global_temp"
+_MANAGES_PARTITIONS = "hive.manageFilesourcePartitions"
 FORMATS = ("csv", "json", "text", "parquet", "orc", "avro")
 _global_views: weakref.WeakKeyDictionary[Any, dict[str, View]] = weakref.WeakKeyDictionary()
 
@@ -253,6 +254,24 @@ class Catalog:
         managed_folders.unpark(table, home)
         return home
 
+    def registers_partitions(self, table: Table) -> bool:
+        """If not, all its folders count. That also holds for the output of a stream, whose log names the files."""
+        if not table.partition_by or not (table.is_hive or self.session.settings.is_on(_MANAGES_PARTITIONS)):
+            return False
+        return not stream_logs.has_log(self.location(table))
+
+    def partition_test(self, table: Table) -> Callable[[str], bool]:
+        """Returns a function that says which of the table's folders are partitions now."""
+        if not self.registers_partitions(table):
+            return lambda path: path not in table.dropped
+        is_registered = self.store.registry(table).test()
+        return lambda path: is_registered(path) and path not in table.dropped
+
+    def _latest_partition_test(self, table: Table) -> Callable[[str], bool]:
+        """A DataFrame reads the table that has replaced its own."""
+        now = self.store.table(table.database, table.name)
+        return self.partition_test(now if now and self.home(now) == self.home(table) else table)
+
     def uses_trash(self, table: Table) -> bool:
         """Whether a DROP moves its files to the trash, if there is one."""
         return not (table.has_property("auto.purge") or table.has_property("skip.trash"))
@@ -366,9 +385,10 @@ class Catalog:
             if not table.query:
                 options = {**table.options, listing.DECLARED_COLUMNS: "\0".join(table.partition_by)}
                 if table.links or table.dropped:
-                    frame = linked_partitions.frame(session, table, location)
+                    frame = linked_partitions.frame(session, table, location, self.partition_test(table))
                 else:
-                    frame = session.read(table.format, [location], options, table.schema, locate)
+                    test = partial(self._latest_partition_test, table) if table.partition_by else None
+                    frame = session.read(table.format, [location], options, table.schema, locate, test)
                 if table.location or table.is_hive:
                     frame = fitted(session.resolver, frame, table.schema)
                 if as_hive:

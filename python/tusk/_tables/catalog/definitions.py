@@ -308,9 +308,7 @@ class Definitions(ClauseParser):
             self.expect("TO")
         elif word == "TABLE" and self.accept("RECOVER PARTITIONS"):
             self.end()
-            table = self.catalog.table(parts, "RECOVER PARTITIONS")
-            partitions.restore(self.catalog, table, [{}])
-            self.session.caches.refresh(self.catalog.location(table))
+            partitions.recover(self.catalog, self.catalog.table(parts, "RECOVER PARTITIONS"))
         elif word == "TABLE" and (
             clause := self.accept("ADD IF NOT EXISTS", "DROP IF EXISTS")
             or (self.sees("ADD PARTITION") or self.sees("DROP PARTITION"))

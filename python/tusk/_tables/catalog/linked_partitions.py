@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import Any
 
 from pyspark.sql.types import StructType
@@ -31,11 +32,11 @@ def check_untouched(table: Table, wanted: Values) -> None:
         raise analysis_error("", f"{text} Name another partition, or change its files with dfs.")
 
 
-def frame(session: Any, table: Table, root: str) -> Frame:
+def frame(session: Any, table: Table, root: str, is_partition: Callable[[str], bool]) -> Frame:
     """Returns the rows of the partitions in the table's folder, and those of the linked ones."""
-    folders = deletions.committed_matching(root, table.partition_columns, {})
+    folders = filter(is_partition, deletions.committed_matching(root, table.partition_columns, {}))
     locations = [link["location"] for link in table.links]
-    hidden = [*paths(table, {}), *table.dropped]
+    hidden = paths(table, {})
     # A linked folder may be inside the table's, so that cannot be read as a whole.
     own = [f"{root}/{path}" for path in folders if path not in hidden and f"{root}/{path}" not in locations]
     options = {**table.options, "basepath": root, listing.DECLARED_COLUMNS: "\0".join(table.partition_by)}

@@ -14,13 +14,13 @@ from tusk._client.errors import analysis_error, error, quoted, refusal
 from tusk._fs import deletions, file_systems
 from tusk._fs.commits import Change
 from tusk._fs.deletions import Deletion
-from tusk._fs.partition_names import DEFAULT_PARTITION, Values, path_of
+from tusk._fs.partition_names import DEFAULT_PARTITION, Values, path_of, split
 from tusk._fs.staging import below
 from tusk._tables.catalog import linked_partitions, managed_folders, saving
 from tusk._tables.catalog.catalog import Catalog
 from tusk._tables.catalog.store import Table
 from tusk._tables.files import writes
-from tusk._tables.files.listing import list_files
+from tusk._tables.files.listing import check_layout, folder_columns, list_files
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan.expressions import literal
 
@@ -79,9 +79,8 @@ def partition_paths(catalog: Catalog, table: Table, wanted: Values) -> list[str]
         raise analysis_error("INVALID_PARTITION_OPERATION.PARTITION_SCHEMA_IS_EMPTY", text)
     root = catalog.location(table)
     locations = [link["location"] for link in table.links]
-    locations += [f"{root}/{path}" for path in table.dropped]
     folders = deletions.committed_matching(root, table.partition_columns, wanted)
-    own = [path for path in folders if f"{root}/{path}" not in locations]
+    own = [path for path in filter(catalog.partition_test(table), folders) if f"{root}/{path}" not in locations]
     return sorted({*own, *linked_partitions.paths(table, wanted)})
 
 
@@ -112,29 +111,63 @@ def _folders(catalog: Catalog, table: Table, wanted: Sequence[Values]) -> list[s
     return deletions.matching(catalog.location(table), table.partition_columns, wanted, file_systems.children)
 
 
+def _has_registry(catalog: Catalog, table: Table) -> bool:
+    return catalog.registers_partitions(table) and catalog.store.registry(table).exists()
+
+
 def detach(catalog: Catalog, table: Table, wanted: Sequence[Values]) -> None:
     """Drops partitions and keeps their files. `wanted` is typed."""
     prefix = f"{catalog.home(table)}/"
     links = [link for values in wanted for link in linked_partitions.matching(table, values)]
     inside = [link["location"].removeprefix(prefix) for link in links if link["location"].startswith(prefix)]
     table.links = [link for link in table.links if link not in links]
-    table.dropped = sorted({*table.dropped, *inside, *_folders(catalog, table, wanted)})
-    catalog.store.add_table(table, replace=True)
+    folders = [*inside, *_folders(catalog, table, wanted)]
+    if _has_registry(catalog, table):
+        catalog.store.registry(table).remove(folders)
+    else:
+        table.dropped = sorted({*table.dropped, *folders})
+    if links or table.dropped:
+        catalog.store.add_table(table, replace=True)
+    catalog.session.caches.refresh(catalog.location(table))
 
 
-def restore(catalog: Catalog, table: Table, wanted: Sequence[Values]) -> None:
-    """Undoes `detach` for the folders that still exist."""
-    if table.dropped:
-        catalog.store.restore_partitions(table, _folders(catalog, table, wanted))
+def recover(catalog: Catalog, table: Table) -> None:
+    """Makes a partition of each folder that has the table's layout."""
+    root = catalog.location(table)
+    if table.partition_by:
+        folders = _folders(catalog, table, [{}])
+        if not folders and (found := folder_columns(root)):
+            check_layout(root, found, table.partition_by)
+        catalog.store.register_partitions(table, folders)
+    catalog.session.caches.refresh(root)
+
+
+def unregistered(catalog: Catalog, table: Table, wanted: Sequence[Values]) -> list[str]:
+    """Returns the folders that look like partitions with these values, and are none."""
+    if not table.partition_by:
+        return []
+    is_partition = catalog.partition_test(table)
+    return [path for path in _folders(catalog, table, wanted) if not is_partition(path)]
+
+
+def _without_unregistered(catalog: Catalog, table: Table, deletion: Deletion) -> Deletion:
+    """Spares the folders that are no partitions. No query has shown their rows."""
+    wanted = [{}] if deletion.everything else deletion.named
+    if not (others := unregistered(catalog, table, wanted)):
+        return deletion
+    own = [path for path in _folders(catalog, table, wanted) if path not in others]
+    named = [dict(zip(table.partition_by, (split(name)[1] for name in path.split("/")))) for path in own]
+    return dataclasses.replace(deletion, everything=False, columns=table.partition_columns, named=named)
 
 
 def add(catalog: Catalog, table: Table, wanted: Sequence[Values]) -> None:
-    """A folder that is there already is accepted: Spark would not have known of it yet."""
+    """A partition that is there already is accepted."""
     by_path = {whole_path(table, values): values for values in (typed(catalog, table, each) for each in wanted)}
-    restore(catalog, table, list(by_path.values()))
+    catalog.store.register_partitions(table, _folders(catalog, table, list(by_path.values())))
     if missing := [path for path, values in by_path.items() if not partition_paths(catalog, table, values)]:
         _commit(catalog, table, Deletion(), missing)
-        catalog.store.restore_partitions(table, missing)
+        catalog.store.register_partitions(table, missing)
+    catalog.session.caches.refresh(catalog.location(table))
 
 
 def _unlink(catalog: Catalog, table: Table, wanted: Sequence[Values]) -> bool:
@@ -155,14 +188,16 @@ def _unlink(catalog: Catalog, table: Table, wanted: Sequence[Values]) -> bool:
 def drop(catalog: Catalog, table: Table, wanted: Sequence[Values], may_be_missing: bool, purges: bool) -> None:
     if table.links and _unlink(catalog, table, wanted):
         return
-    if not table.owns_files:  # Spark forgets the partition and keeps its files. Here the folder is the partition.
-        raise refusal("Dropping a partition of an external table")
     named = [typed(catalog, table, values, deletes=True) for values in wanted]
     if not may_be_missing:
         for values in named:
             check_exists(catalog, table, values)
-    deletion = Deletion(columns=table.partition_columns, named=named)
+    if not table.owns_files:
+        detach(catalog, table, named)
+        return
+    deletion = _without_unregistered(catalog, table, Deletion(columns=table.partition_columns, named=named))
     _commit(catalog, table, deletion, uses_trash=catalog.uses_trash(table) and not purges)
+    saving.forget_missing_partitions(catalog, table)
 
 
 def truncate(catalog: Catalog, table: Table, wanted: Values | None) -> None:
@@ -177,6 +212,7 @@ def truncate(catalog: Catalog, table: Table, wanted: Values | None) -> None:
         if len(values) == len(table.partition_by):
             check_exists(catalog, table, values)
         deletion = Deletion(columns=table.partition_columns, named=[values], keeps_folders=True)
+    deletion = _without_unregistered(catalog, table, deletion)
     _commit(catalog, table, deletion, uses_trash=catalog.overwrites_to_trash(table))
 
 
@@ -220,8 +256,9 @@ def load(catalog: Catalog, table: Table, source: str, moves: bool, overwrite: bo
         names += [_unused_name(entry.name, taken) for entry in sources]
         for entry, name in zip(sources, names):
             file_systems.copy(entry, f"{staged}/{name}")
+        catalog.store.registry(table).add([path])
         write.commit([f"{path}/{name}".lstrip("/") for name in names], marks_success=False)
-    catalog.store.restore_partitions(table, [path])
+    catalog.store.register_partitions(table, [path])
     if moves:
         for entry in sources:
             managed_folders.delete_unused(entry.uri)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import re
+from collections.abc import Sequence
 from functools import partial
 
 from pyspark.errors import AnalysisException
@@ -15,7 +16,7 @@ from tusk._fs import commits, deletions, pending_commits, s3_access, staging
 from tusk._fs import file_systems as fs
 from tusk._fs.commits import Change
 from tusk._fs.deletions import Deletion
-from tusk._fs.partition_names import Values, folders_above, path_of
+from tusk._fs.partition_names import Values, path_of
 from tusk._tables.analysis.frames import Frame
 from tusk._tables.catalog import linked_partitions, managed_folders, not_null, table_settings
 from tusk._tables.catalog.assignments import Assignment
@@ -45,6 +46,12 @@ def _is_no_output(path: str) -> bool:
     return _is_no_marker(path) and not path.rpartition("/")[2].startswith("part-")
 
 
+def forget_missing_partitions(catalog: Catalog, table: Table) -> None:
+    if table.partition_by:
+        existing = partial(deletions.committed_matching, catalog.location(table), table.partition_columns, {})
+        catalog.store.registry(table).keep_only(existing)
+
+
 def _write(catalog: Catalog, table: Table, rows: Frame, change: Change) -> None:
     table_settings.check(catalog.session.settings, table)
     folder = catalog.home(table)
@@ -52,8 +59,18 @@ def _write(catalog: Catalog, table: Table, rows: Frame, change: Change) -> None:
         raise analysis_error("", f"{quoted(*table.parts)} cannot take rows, as its location {folder} is a pattern.")
     if not change.deletion.everything and (found := listing.folder_columns(folder)):
         listing.check_layout(folder, found, table.partition_by)
+
+    def folders_of(files: Sequence[str]) -> set[str]:
+        return {*(name.rpartition("/")[0] for name in files), *change.new_folders}
+
+    if table.partition_by:
+        registry = catalog.store.registry(table)
+        change = dataclasses.replace(change, announce=lambda files: registry.add(folders_of(files)))
     files = catalog.session.write(rows, table.format, folder, table.options, change, table.partition_by, table.buckets)
-    catalog.store.restore_partitions(table, {*folders_above(files), *change.new_folders})
+    # Another program may have taken a partition for deleted just before this commit.
+    catalog.store.register_partitions(table, folders_of(files))
+    if change.deletion.everything or change.deletion.named:
+        forget_missing_partitions(catalog, table)
 
 
 def _create_empty(catalog: Catalog, table: Table) -> None:
@@ -115,6 +132,8 @@ def _create_filled(catalog: Catalog, table: Table, rows: Frame, old: Table | Non
     commits.settle(folder)
     check()
     rows = rows.showing(rows.fields[rows.names.index(name)] for name in table.schema.names)
+    if table.partition_by and not table.is_hive:  # As in Spark, the folders that an overwrite leaves count too.
+        catalog.store.registry(table).add(deletions.committed_matching(folder, table.partition_columns, {}))
     with catalog.store.definition(table, replaces) as definition:
         _write(catalog, table, rows, Change(deletion or Deletion(), definition=definition, check=check))
     if obsolete != folder:
@@ -132,6 +151,14 @@ def _column_for(catalog: Catalog, field: StructField) -> StructField:
     return StructField(field.name, field.dataType, True, field.metadata)
 
 
+def _delete_unused_registries(catalog: Catalog, tables: Sequence[Table]) -> None:
+    """Takes tables of one name, of which at most one exists."""
+    for table in tables:
+        with contextlib.suppress(OSError):
+            if table.partition_by and getattr(catalog.rival(table), "created_ms", None) != table.created_ms:
+                catalog.store.registry(table).delete()
+
+
 def create_table(catalog: Catalog, table: Table, rows: Frame | None = None, mode: str = "error") -> None:
     table.options = s3_access.take_options([catalog.home(table)], table.options)
     old = catalog.rival(table)
@@ -145,6 +172,8 @@ def create_table(catalog: Catalog, table: Table, rows: Frame | None = None, mode
     table.is_purged = table.has_property(PURGE)
     if not table.location:
         catalog.store.check_outside(catalog.home(table))
+    if catalog.registers_partitions(table) and not listing.is_pattern(catalog.home(table)):
+        catalog.store.create_registry(table)
     try:
         if rows is None:
             _create_empty(catalog, table)
@@ -153,6 +182,8 @@ def create_table(catalog: Catalog, table: Table, rows: Frame | None = None, mode
     except AnalysisException as failure:
         if mode != "ignore" or failure.getCondition() != "TABLE_OR_VIEW_ALREADY_EXISTS":
             raise
+    finally:
+        _delete_unused_registries(catalog, [table, old] if old else [table])
 
 
 def append(catalog: Catalog, wanted: Table, frame: Frame, has_format: bool) -> None:

@@ -291,5 +291,8 @@ class Statements(Definitions, Reports):
         how = self.accept("ADD PARTITIONS", "DROP PARTITIONS", "SYNC PARTITIONS")
         self.end()
         self.catalog.repair(parts)
-        if how != "DROP PARTITIONS" and (table := self.catalog.find(parts)):
-            partitions.restore(self.catalog, table, [{}])
+        if table := self.catalog.find(parts):
+            if how != "DROP PARTITIONS":
+                partitions.recover(self.catalog, table)
+            if how in ("DROP PARTITIONS", "SYNC PARTITIONS"):
+                saving.forget_missing_partitions(self.catalog, table)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Sequence
+from functools import partial
 from typing import Any
 
 from pyspark.sql import types as T
@@ -21,7 +22,9 @@ _WIDTHS = {D.BOOLEAN: 1, D.BYTE: 1, D.SHORT: 2, D.INT: 4, D.FLOAT: 4, D.DATE: 4}
 
 def _of_files(catalog: Catalog, table: Table) -> dict[str, Any]:
     options = {**table.options, listing.DECLARED_COLUMNS: "\0".join(table.partition_by)}
-    entries = [file.entry for file in listing.list_files([catalog.location(table)], options, must_exist=False).files]
+    test = partial(catalog.partition_test, table) if table.partition_by else None
+    found = listing.list_files([catalog.location(table)], options, must_exist=False, partition_test=test)
+    entries = [file.entry for file in found.files]
     identity = [table.created_ms, *((entry.name, entry.size, entry.modified_ms) for entry in entries)]
     digest = hashlib.sha256(repr(identity).encode()).hexdigest()
     return {"files": digest, "bytes": sum(entry.size for entry in entries), "columns": {}}

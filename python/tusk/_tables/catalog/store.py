@@ -16,11 +16,13 @@ from pyspark.sql.types import StructField, StructType
 from tusk._client.errors import analysis_error, error, quoted, refusal
 from tusk._fs import commits, file_systems, staging
 from tusk._properties import is_true
+from tusk._tables.catalog.partition_registry import PartitionRegistry
 from tusk._tables.formats import WITH_COLUMN_NAMES, udts
 
 VERSION = 1
 PURGE = "external.table.purge"
 _STATISTICS = "statistics"
+_PARTITIONS = "partitions"
 _FILE_SYSTEM = "tusk.fileSystem"  # A stored property, and no field, so that earlier releases can read the file.
 _NAME = re.compile(r"[A-Za-z0-9_]+")
 
@@ -197,8 +199,17 @@ class Store:
         with self.definition(table, replace) as definition:
             commits.decide(*definition)
 
-    def restore_partitions(self, table: Table, paths: Collection[str]) -> None:
-        """Makes these folders partitions again, if they were dropped."""
+    def registry(self, table: Table) -> PartitionRegistry:
+        return PartitionRegistry(self._uri(table.database, _PARTITIONS, f"{table.name}-{table.created_ms}"))
+
+    def create_registry(self, table: Table) -> None:
+        self._make_folders((table.database, _PARTITIONS))
+        self.registry(table).create()
+
+    def register_partitions(self, table: Table, paths: Collection[str]) -> None:
+        """Makes these folders partitions, even if they were dropped."""
+        if table.partition_by and paths:
+            self.registry(table).add(paths)
         if set(table.dropped).isdisjoint(paths):
             return
         table.dropped = [path for path in table.dropped if path not in paths]
@@ -215,12 +226,16 @@ class Store:
 
     def rename(self, table: Table, name: str) -> None:
         commits.decide(self._uri(table.database, table.name) + ".json", self._uri(table.database, name) + ".json")
+        if table.partition_by:
+            self.registry(table).move(self.registry(dataclasses.replace(table, name=name)))
         folder = self._uri(table.database, _STATISTICS)
         with contextlib.suppress(OSError):
             file_systems.rename(f"{folder}/{table.name}.json", f"{folder}/{name}.json", replace=True)
 
     def remove_table(self, table: Table) -> None:
         self._remove(table.database, table.name)
+        if table.partition_by:
+            self.registry(table).delete()
         with contextlib.suppress(OSError):
             self._remove(table.database, _STATISTICS, table.name)
 

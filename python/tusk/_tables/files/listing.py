@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import NamedTuple
 
@@ -22,6 +22,7 @@ from tusk._tables.value_text import time_zone
 
 # This option has the partition columns of a table of the catalog, with NUL between them.
 DECLARED_COLUMNS = "partitioncolumns"
+PartitionTest = Callable[[], Callable[[str], bool]]  # Its result says which folders of a table are partitions.
 Root = tuple[Entry, list[Entry]]  # What a path names, with all the files below it.
 
 
@@ -113,15 +114,25 @@ def _logged(folder: str, leaves: list[Entry], names: set[str], needs_all: bool) 
     return [leaf for leaf in leaves if leaf.name in names]
 
 
+def _top(root: Entry, leaf: Entry, depth: int) -> str:
+    """Returns so many of the first folders between the two."""
+    return "/".join(leaf.uri[len(root.uri) :].lstrip("/").split("/")[:depth])
+
+
 def list_files(
     uris: list[str],
     options: Mapping[str, str],
     given: StructType | None = None,
     must_exist: bool = True,
     infers_types: bool = True,
+    partition_test: PartitionTest | None = None,
 ) -> Listing:
     """The keys of `options` are in lower case. The types in `given` win over those that the folders' names suggest."""
     tree, roots = find_roots(uris, options, must_exist)
+    if partition_test:  # It is made after the listing, since a partition is registered before its files appear.
+        is_partition = partition_test()
+        depth = len(options[DECLARED_COLUMNS].split("\0"))
+        roots = [(root, [each for each in found if is_partition(_top(root, each, depth))]) for root, found in roots]
     return with_partitions(roots, options, given, infers_types).stored(tree)
 
 

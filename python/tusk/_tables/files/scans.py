@@ -21,7 +21,7 @@ from tusk._properties import is_true
 from tusk._tables.batches import batch_of
 from tusk._tables.files import locality
 from tusk._tables.files.host import Host
-from tusk._tables.files.listing import DECLARED_COLUMNS, GLOB, File, Listing, list_files, plan_splits
+from tusk._tables.files.listing import DECLARED_COLUMNS, GLOB, File, Listing, PartitionTest, list_files, plan_splits
 from tusk._tables.files.locality import Part
 from tusk._tables.files.readers import POSITIONS_PER_PARTITION, Reader, Run, pickled_result, reading_ahead
 from tusk._tables.formats import WITH_COLUMN_NAMES, format_of, streams
@@ -97,10 +97,12 @@ class Files(Source):
         options: Mapping[str, str],
         schema: T.StructType | None,
         locate: Callable[[], str] | None = None,
+        partition_test: PartitionTest | None = None,
     ) -> None:
         self._session = session
         self.uris = list(uris)
         self._locate = locate
+        self._partition_test = partition_test
         self._is_outdated = False
         self._keepers: list[object] = []  # While they live, the old files that it reads are kept.
         self._options = s3_access.take_options(uris, options)
@@ -247,7 +249,9 @@ class Files(Source):
 
     def _listed(self, must_exist: bool) -> Listing:
         try:
-            return list_files(self.uris, self._options, self._given, must_exist, self._infers_partition_types)
+            return list_files(
+                self.uris, self._options, self._given, must_exist, self._infers_partition_types, self._partition_test
+            )
         except OSError as failure:
             raise streams.unreadable(", ".join(self.uris[:3]), failure) from None
 

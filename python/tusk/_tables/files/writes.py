@@ -202,5 +202,7 @@ def write(
         files = output.stage(pending.staging, uri)
         if file_systems.is_s3(uri) and not deletes:  # Any other commit checks this itself.
             stream_logs.check_none_below(uri, folders_above(files))
+        if change.announce:
+            change.announce(files)
         with kept.around_commit(change.deletion, files) if kept else contextlib.nullcontext():
             return pending.commit(files, marks_success=_marks_success(session.settings))

@@ -12,7 +12,7 @@ from tusk._client.errors import analysis_error
 from tusk._fs import commits, file_systems, partition_names
 from tusk._fs.partition_names import Values
 from tusk._tables.analysis import projections as P
-from tusk._tables.catalog import linked_partitions, not_null, partitions
+from tusk._tables.catalog import linked_partitions, not_null, partitions, saving
 from tusk._tables.catalog.store import PURGE, Link, Table
 from tusk._tables.files import listing
 from tusk._tables.hive import avro_schemas, storage
@@ -276,5 +276,6 @@ class Alterations(HiveDefinitions):
         if file_systems.status(target):
             raise analysis_error("", f"The partition {file_systems.shown(target)} already exists. Drop it first.")
         file_systems.make_folders(file_systems.parent(target))
+        self.catalog.store.register_partitions(table, [target.removeprefix(f"{self.catalog.home(table)}/")])
         commits.decide(source, target)
-        self.catalog.store.restore_partitions(table, [target.removeprefix(f"{self.catalog.home(table)}/")])
+        saving.forget_missing_partitions(self.catalog, table)

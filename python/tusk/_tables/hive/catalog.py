@@ -7,6 +7,7 @@ from typing import Any
 
 from tusk._fs import commits, file_systems
 from tusk._tables.catalog.catalog import Catalog
+from tusk._tables.catalog.partition_registry import PartitionRegistry
 from tusk._tables.catalog.store import Database, Store, Table
 
 TEMPORARY = "tusk.temporary"  # The option that marks a temporary table.
@@ -42,6 +43,12 @@ class _StoreWithTemporaries(Store):
 
     def set_statistics(self, table: Table, statistics: dict[str, Any]) -> None:
         self._holder(table).set_statistics(table, statistics)
+
+    def registry(self, table: Table) -> PartitionRegistry:
+        return self._holder(table).registry(table)
+
+    def create_registry(self, table: Table) -> None:
+        self._holder(table).create_registry(table)
 
     def definition(self, table: Table, replace: bool) -> contextlib.AbstractContextManager[commits.Definition]:
         return self._holder(table).definition(table, replace)

@@ -152,6 +152,9 @@ class Writes(HiveDefinitions):
     def _rewrite(self, table: Table, select: Q.Select) -> None:
         """Replaces all files of the table in one commit, unless another program has changed them meanwhile."""
         linked_partitions.check_untouched(table, {})
+        if others := partitions.unregistered(self.catalog, table, [{}]):
+            text = f"The folder {others[0]} of {table.name} is no partition, and rewriting the table would empty it."
+            raise analysis_error("", f"{text} Run MSCK REPAIR TABLE, or move it away.")
         folder = self.catalog.writable_folder(table)
         commits.settle(folder)
         before = _visible_files(folder)
