@@ -8,7 +8,11 @@ from pyspark.sql import Window
 from pyspark.sql import functions as F
 from variants import PATH
 
-SPARK_CONF = {"spark.tusk.sql.smallInput": "1m", "spark.sql.files.maxPartitionBytes": "512k"}
+SPARK_CONF = {
+    "spark.tusk.sql.smallInput": "1m",
+    "spark.sql.files.maxPartitionBytes": "512k",
+    "spark.sql.adaptive.advisoryPartitionSizeInBytes": "512k",
+}
 ROWS = 30_000
 CUSTOMERS = 50
 
@@ -31,10 +35,10 @@ STEPS = {
     "right join": lambda rows: shops(rows).join(rows, "shop", "right"),
     "semi join": lambda rows: rows.join(shops(rows), "shop", "semi"),
     "window": lambda rows: rows.withColumn("n", F.rank().over(Window.partitionBy("shop", "customer").orderBy("id"))),
-    "grouping": lambda rows: rows.groupBy("shop", F.col("customer").alias("customer")).count(),
-    "duplicates": lambda rows: rows.dropDuplicates(["shop", "customer"]),
+    "grouping": lambda rows: rows.groupBy("id", F.col("customer").alias("customer")).count(),
+    "duplicates": lambda rows: rows.dropDuplicates(["id", "customer"]),
     "union": lambda rows: rows.union(rows).union(rows),
-    "checkpoint": lambda rows: rows.localCheckpoint().groupBy("shop", "customer").count(),
+    "checkpoint": lambda rows: rows.localCheckpoint().groupBy("id", "customer").count(),
     "function": lambda rows: rows.mapInArrow(unchanged, rows.schema),
     "function of groups": lambda rows: rows.groupBy("shop", "customer").applyInArrow(lambda group: group, rows.schema),
 }

@@ -42,7 +42,8 @@ def test_percentiles_have_the_same_rows(sales):
 
 
 def test_the_functions_of_a_subquery_have_the_same_rows(spark, sales):
-    assert spark.sql("SELECT (SELECT sum(amount) / count(pieces) FROM {sales})", sales=sales).first() == (1,)
+    query = "SELECT (SELECT sum(amount) / count(pieces) + n FROM {sales}) FROM range(1) AS t(n)"
+    assert spark.sql(query, sales=sales).first() == (1,)
 
 
 def test_tail_and_frequent_items_count_only_the_rows_that_stay(sales):
