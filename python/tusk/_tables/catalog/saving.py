@@ -49,7 +49,8 @@ def _is_no_output(path: str) -> bool:
 def forget_missing_partitions(catalog: Catalog, table: Table) -> None:
     if table.partition_by:
         existing = partial(deletions.committed_matching, catalog.location(table), table.partition_columns, {})
-        catalog.store.registry(table).keep_only(existing)
+        with contextlib.suppress(OSError):  # The statement has taken effect, and these have no rows anyway.
+            catalog.store.registry(table).keep_only(existing)
 
 
 def _write(catalog: Catalog, table: Table, rows: Frame, change: Change) -> None:
