@@ -109,7 +109,8 @@ class RelationPlanner:
     def _read(self, message: Any) -> Frame:
         if message.HasField("named_table"):
             parts = parse_name(message.named_table.unparsed_identifier)
-            return self._session.catalog.frame(parts, draws_anew=True).aliased(*parts)
+            options = {key.lower(): value for key, value in message.named_table.options.items()}
+            return self._session.catalog.frame_with_options(parts, options).aliased(*parts)
         source, session = message.data_source, self._session
         options = {key.lower(): value for key, value in source.options.items()}
         schema = D.in_session(parse_schema(source.schema), session.settings) if source.schema else None

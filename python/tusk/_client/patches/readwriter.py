@@ -6,7 +6,6 @@ import copy
 import functools
 import inspect
 import operator
-import sys
 from collections.abc import Callable
 from typing import Any
 
@@ -61,14 +60,6 @@ _make_clients_writer = replace(DataFrameWriter, "__init__", _make_writer)
 @replaces(DataFrameReader)
 def load(self: Any, path: Any = None, format: str | None = None, schema: Any = None, **options: Any) -> DataFrame:
     return load.original(self, list(path) if isinstance(path, (tuple, set)) else path, format, schema, **options)
-
-
-@replaces(DataFrameReader)
-def table(self: Any, tableName: str) -> DataFrame:
-    if self._options:
-        ignored = ", ".join(self._options)
-        print(f"warning: the table {tableName} is read with its own options, and not with {ignored}", file=sys.stderr)
-    return table.original(self, tableName)
 
 
 @replaces(DataFrameWriter)

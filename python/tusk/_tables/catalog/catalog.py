@@ -21,8 +21,9 @@ from tusk._fs.partition_names import DEFAULT_PARTITION, folder_name
 from tusk._tables.analysis import projections as P
 from tusk._tables.analysis.frames import Frame
 from tusk._tables.analysis.resolver import Resolver
-from tusk._tables.catalog import linked_partitions, managed_folders
+from tusk._tables.catalog import linked_partitions, managed_folders, table_settings
 from tusk._tables.catalog.assignments import COPIED_CHAR
+from tusk._tables.catalog.other_catalogs import CATALOG, check_is_ours
 from tusk._tables.catalog.store import Database, Store, Table, as_statement_failure, check_name
 from tusk._tables.files import listing
 from tusk._tables.files.scans import Files, files_in
@@ -34,7 +35,6 @@ from tusk._tables.plan.data_types import DECLARED_TYPE
 from tusk._tables.syntax.query_parser import QueryParser
 
 Parts = tuple[str, ...]
-CATALOG = "spark_catalog"
 GLOBAL = "global_temp"
 _MANAGES_PARTITIONS = "hive.manageFilesourcePartitions"
 FORMATS = ("csv", "json", "text", "parquet", "orc", "avro")
@@ -156,7 +156,7 @@ class Namespace:
 class Catalog:
     def __init__(self, session: Any) -> None:
         self.session = session
-        self.namespace = Namespace("default", {}, {})
+        self.namespace = Namespace(session.settings[f"spark.sql.catalog.{CATALOG}.defaultDatabase"].lower(), {}, {})
         self._stored: dict[Parts, tuple[tuple, View]] = {}  # With all that the view was planned from.
         self._thread = threading.local()
 
@@ -193,6 +193,7 @@ class Catalog:
         self.namespace.database = database
 
     def database_name(self, parts: Parts) -> str:
+        check_is_ours(self.session.settings, parts)
         if len(parts) == 2 and parts[0].lower() == CATALOG:
             parts = parts[1:]
         if len(parts) > 1:
@@ -243,7 +244,7 @@ class Catalog:
         raise not_found(parts)
 
     def home(self, table: Table) -> str:
-        return table.location or f"{self.store.folder(self.database(table.database))}/{table.name}"
+        return table.location or f"{self.store.folder(self.database(CATALOG, table.database))}/{table.name}"
 
     def location(self, table: Table) -> str:
         """It differs from the table's home while a RENAME or DROP has not ended."""
@@ -308,10 +309,12 @@ class Catalog:
         """With `draws_anew`, a view that is not cached gets new random values, unless it has given their seeds."""
         outer = self._open_views[-1] if self._open_views else None
         view = None if outer and outer.is_stored else self.temporary(parts)
-        if view is None and (table := self.find(parts)):
+        may_be_path = len(parts) == 2 and parts[0].lower() in FORMATS
+        is_path = may_be_path and not re.fullmatch(r"\w*", parts[1])
+        if view is None and not is_path and (table := self.find(parts)):
             view = self._stored_view(table)
         if view is None:
-            if len(parts) == 2 and parts[0].lower() in FORMATS and parts[1]:
+            if may_be_path and parts[1] and self.session.settings.is_on("runSQLOnFiles"):
                 frame = self.session.read(parts[0].lower(), [self.session.uri(parts[1])], {}, None)
                 if outer:
                     outer.paths += files_in(frame.node)
@@ -319,12 +322,29 @@ class Catalog:
             raise not_found(parts)
         if any(view is each for each in self._open_views):
             raise analysis_error("RECURSIVE_VIEW", f"Recursive view {quoted(*parts)} detected.")
+        if view.plan and not view.is_table:
+            self.session.settings.require("views")
         frame = self.planned(view)
         if outer:
             outer.used.append((parts, frame))
         if draws_anew and view.has_fresh_seeds and not frame.node.caches:
             return self.planned(dataclasses.replace(view, frame=None))
         return frame
+
+    def frame_with_options(self, parts: Parts, options: dict[str, str]) -> Frame:
+        """As in Spark, the options of `read.table` add to those of a table of files. Views and Hive's tables take none."""
+        if travel := sorted(options.keys() & {"versionasof", "timestampasof"}):
+            text = f"{quoted(*parts)} keeps no earlier versions. Remove the option {travel[0]}."
+            raise analysis_error("UNSUPPORTED_FEATURE.TIME_TRAVEL", text)
+        takes_options = options and not self.session.settings.is_on("legacy.extraOptionsBehavior.enabled")
+        table = self.find(parts) if takes_options and not self.temporary(parts) else None
+        if table is None or table.query or table.format.startswith("hive-"):
+            return self.frame(parts, draws_anew=True)
+        if others := sorted(key for key, value in options.items() if table.options.get(key, value) != value):
+            raise analysis_error("", f"{quoted(*table.parts)} has another value for the option {others[0]}. Remove it.")
+        apart = copy.copy(self)
+        apart._stored = {}  # The plain table keeps its plan, and thereby its cache.
+        return apart.planned(apart._stored_view(dataclasses.replace(table, options={**table.options, **options})))
 
     def planned(self, view: View) -> Frame:
         self._open_views.append(view)
@@ -375,6 +395,7 @@ class Catalog:
 
     @as_statement_failure()
     def _stored_view(self, table: Table) -> View:
+        table = table_settings.for_reading(self.session.settings, table)
         locate = partial(self._folder_to_read, table, self.home(table))
         location = self.location(table)
         has_lengths = any(isinstance(field.dataType, (CharType, VarcharType)) for field in table.schema)
@@ -400,6 +421,7 @@ class Catalog:
             if [field.dataType.simpleString() for field in frame.schema] != [
                 field.dataType.simpleString() for field in table.schema
             ]:
+                session.settings.require("views whose columns have changed")
                 frame = session.conformed(frame, table.schema.toNullable(), False)
             return frame.renamed(table.schema.names).aliased(*table.parts)
 
