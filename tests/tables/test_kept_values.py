@@ -90,13 +90,16 @@ def test_an_impossible_cast_of_a_variant_fails(spark, is_ansi):
         assert possible.collect() == [(None, 1), (None, None)]
 
 
-def test_summer_time_after_2099_is_reported(spark, printed):
+def test_summer_time_after_2099_is_refused_unless_it_only_passes_through(spark, scratch):
+    path = f"{scratch}/far"
+    with pinned("spark.sql.session.timeZone", "UTC"):
+        spark.sql("SELECT TIMESTAMP '2999-07-01 00:00:00' AS time").write.parquet(path)
     with pinned("spark.sql.session.timeZone", "Europe/Paris"):
         spark.sql("SELECT TIMESTAMP '9999-12-31 23:00:00', TIMESTAMP '2099-07-01 00:00:00'").collect()
-        assert printed() == ""
+        assert spark.read.parquet(path).first().time.year == 2999
         for value in "hour(TIMESTAMP '2999-07-01 00:00:00')", "timestamp('2999-07-0' || (id + 1))":
-            spark.sql(f"SELECT {value} FROM range(1)").collect()
-            assert "after the year 2099" in printed()
+            with pytest.raises(Exception, match="after the year 2099"):
+                spark.sql(f"SELECT {value} FROM range(1)").collect()
 
 
 def test_base64_may_be_one_line(spark):

@@ -9,6 +9,7 @@ from __future__ import annotations
 import collections
 import contextlib
 import copy
+import datetime
 import functools
 import itertools
 import sys
@@ -36,7 +37,7 @@ from tusk._tables.plan import nodes
 from tusk._tables.plan.data_types import TIMESTAMP, arrow_type
 from tusk._tables.plan.expressions import Column, Expr, column_for, literal, numbers
 from tusk._tables.plan.nodes import Node
-from tusk._tables.planned_settings import with_own_settings
+from tusk._tables.planned_settings import depends_on_zone, with_own_settings
 from tusk._tables.python_functions import WORKER_VARIABLE
 from tusk._tables.sail import failures
 from tusk._tables.sail.embedded import Setup
@@ -203,7 +204,7 @@ class Executor:
                 batches = self._planner(plan, target, query, translations).batches(plan.root, columns)
             else:
                 batches = self._in_sail(plan, target, query, translations, plan.root, columns)
-            return self._conformed(batches, columns)
+            return self._conformed(batches, plan.root, columns)
 
         return self._attempts(node, columns, text, attempt, quiet)
 
@@ -305,13 +306,17 @@ class Executor:
             yield first
             yield from batches
 
-    def _conformed(self, batches: Any, columns: Sequence[Expr]) -> Generator[pa.RecordBatch, None, None]:
+    def _conformed(self, batches: Any, root: Node, columns: Sequence[Expr]) -> Generator[pa.RecordBatch, None, None]:
+        @functools.cache
+        def used_zone() -> datetime.tzinfo | None:
+            return self._session.settings.zone if depends_on_zone(root, columns) else None
+
         kinds = [arrow_type(column.type) for column in columns]
         names = [f"r{at}" for at in range(len(columns))]
         with contextlib.closing(batches):
             for batch in batches:
                 arrays = [conformed(array, kind) for array, kind in zip(batch.columns, kinds)]
-                check_far_timestamps(arrays, lambda: self._session.settings.zone)
+                check_far_timestamps(arrays, used_zone)
                 yield pa.RecordBatch.from_arrays(arrays, names) if arrays else batch.select([])
 
     def _planner(self, plan: _Plan, target: Target, query: Job, translations: list[Translation]) -> StagePlanner:
@@ -323,7 +328,7 @@ class Executor:
             return not has_failed_here and self._needs_one_thread(node)
 
         def run_here(node: Node, columns: Sequence[Expr]) -> Generator[pa.RecordBatch, None, None]:
-            return self._conformed(self._in_sail(plan, serial, query, translations, node, columns), columns)
+            return self._conformed(self._in_sail(plan, serial, query, translations, node, columns), node, columns)
 
         program = Program(self._substitute, runs_here, run_here, functools.partial(self._session.resolver.cast, now))
         return StagePlanner(self._runner(target, plan.settings, query), program)

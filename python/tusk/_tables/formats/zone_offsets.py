@@ -13,7 +13,7 @@ import numpy as np
 import pyarrow as pa
 import pyarrow.compute as pc
 
-from tusk._client.errors import warn_once
+from tusk._client.errors import analysis_error
 from tusk._tables.formats.time_patterns import SECOND, instant_of, offset_at
 
 _Rule = Callable[[int, Any], int]  # It gives the offset at a second in a zone.
@@ -74,22 +74,23 @@ def at_wall_clocks(micros: np.ndarray, zone: dt.tzinfo) -> np.ndarray:
     return _offsets(_at_wall_clock, zone, micros)
 
 
-def warn_if_sail_differs(micros: np.ndarray, zone: dt.tzinfo) -> None:
+def refuse_if_sail_differs(micros: np.ndarray, zone: dt.tzinfo) -> None:
+    """Sail's functions and casts would be off by an hour for a timestamp in summer time after the year 2099."""
     late = micros[micros >= END_OF_SAILS_RULES]
     if (at_instants(late, zone) != offset_at(END_OF_SAILS_RULES, zone)).any():
-        warn_once(
-            f"functions and casts do not follow the summer time of {zone} after the year 2099, so such a timestamp "
-            "may be off by an hour. Use TIMESTAMP_NTZ for it, or a session time zone without summer time"
-        )
+        text = f"Functions and casts do not follow the summer time of {zone} after the year 2099."
+        raise analysis_error("", f"{text} Use TIMESTAMP_NTZ, or a session time zone without summer time.")
 
 
-def check_far_timestamps(results: Sequence[pa.Array], zone: Callable[[], dt.tzinfo]) -> None:
-    """The zone is looked up only if it is needed, since an invalid one fails."""
+def check_far_timestamps(results: Sequence[pa.Array], zone: Callable[[], dt.tzinfo | None]) -> None:
+    """`zone` gives the one that the results were computed in, if any. It is called only if it is needed."""
     for array in results:
-        if pa.types.is_timestamp(array.type) and array.type.tz:
-            micros = array.view(pa.int64())
-            if (pc.max(micros).as_py() or 0) >= END_OF_SAILS_RULES:
-                warn_if_sail_differs(micros.drop_null().to_numpy(), zone())
+        if not pa.types.is_timestamp(array.type) or not array.type.tz:
+            continue
+        micros = array.view(pa.int64())
+        is_far = (pc.max(micros).as_py() or 0) >= END_OF_SAILS_RULES
+        if is_far and (used_zone := zone()):
+            refuse_if_sail_differs(micros.drop_null().to_numpy(), used_zone)
 
 
 def of_process(micros: np.ndarray) -> np.ndarray:

@@ -235,7 +235,7 @@ def from_string(c: Call, text: Expr, kind: T.DataType, is_tried: bool) -> Expr:
             if kind == D.DATE and abs(moment) > _MOST_DAYS:
                 raise refusal("A date beyond the year 260000")
             if kind == D.TIMESTAMP:
-                zone_offsets.warn_if_sail_differs(np.array([moment]), c.settings.zone)
+                zone_offsets.refuse_if_sail_differs(np.array([moment]), c.settings.zone)
             return literal(moment, kind)
     if isinstance(kind, D.FLOATING) and str(known_value(text)).lower() in ("nan", "inf", "-inf"):
         return literal(float(known_value(text)), kind)
