@@ -173,6 +173,15 @@ def test_older_frames_keep_their_rows_when_a_table_is_overwritten_from_itself(sp
     assert ids(spark.table(f"v{name}")) == [9]
 
 
+@pytest.mark.parametrize("overwrite, expected", [("insertInto", [7]), ("saveAsTable", [0, 1])])
+def test_other_rows_reach_an_older_frame_where_they_reach_sparks(spark, name, overwrite, expected):
+    """Spark's fails after saveAsTable."""
+    spark.range(2).write.saveAsTable(name)
+    older = spark.table(name)
+    getattr(spark.range(7, 8).write.mode("overwrite"), overwrite)(name)
+    assert (ids(older), ids(spark.table(name))) == (expected, [7])
+
+
 def test_a_table_that_is_read_is_not_replaced_by_one_elsewhere(spark, tmp_path, name):
     spark.range(2).write.saveAsTable(name)
     with pytest.raises(Exception, match="UNSUPPORTED_OVERWRITE"):

@@ -528,6 +528,12 @@ class Catalog:
                 self.store.remove_table(table)
             self.forget(table, home)
 
+    def release(self, table: Table) -> None:
+        """Drops the catalog's own plan of a table, unless it is cached, so that no old files are kept for that."""
+        frame = self.last_frame(table)
+        if frame and not self.session.caches.level(frame):
+            del self._stored[table.parts]
+
     def forget(self, table: Table, home: str) -> None:
         _, view = self._stored.pop(table.parts, (None, None))
         if view and view.frame:

@@ -132,6 +132,7 @@ def _create_filled(catalog: Catalog, table: Table, rows: Frame, old: Table | Non
 
     commits.settle(folder)
     check()
+    catalog.release(table)
     rows = rows.showing(rows.fields[rows.names.index(name)] for name in table.schema.names)
     if table.partition_by and not table.is_hive:  # As in Spark, the folders that an overwrite leaves count too.
         catalog.store.registry(table).add(deletions.committed_matching(folder, table.partition_columns, {}))

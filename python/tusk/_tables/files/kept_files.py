@@ -1,7 +1,7 @@
 """Keeps the files that an overwrite deletes, for as long as an older DataFrame needs their rows.
 
-If the new rows come from the overwritten folder, all older DataFrames keep theirs. Otherwise those of tables and the
-cached ones get the new rows, as in Spark, and the others keep theirs, where Spark's would fail.
+If the new rows come from the overwritten folder, all older DataFrames keep theirs. Otherwise they get the new rows where
+Spark's do: if they are cached, or read a table whose definition stays. The others keep their rows, where Spark's fail.
 """
 
 from __future__ import annotations
@@ -16,6 +16,7 @@ from pyspark.errors import PySparkException
 
 from tusk._fs import deletions, overlap, staging
 from tusk._fs import file_systems as fs
+from tusk._fs.commits import Change
 from tusk._tables.files.host import Host
 from tusk._tables.files.scans import Files
 from tusk._tables.plan import nodes
@@ -54,7 +55,10 @@ def has_rows_of(root: nodes.Node, uri: str) -> bool:
 class KeptFiles:
     """Serves one overwrite, whose rows are those of `root`. `cached` gives the sources that caches read."""
 
-    def __init__(self, session: Host, root: nodes.Node, uri: str, cached: Callable[[], Collection[Files]]) -> None:
+    def __init__(
+        self, session: Host, root: nodes.Node, uri: str, change: Change, cached: Callable[[], Collection[Files]]
+    ) -> None:
+        self._change = change
         self._session = session
         self._uri = uri
         self._cached = cached
@@ -70,25 +74,27 @@ class KeptFiles:
         readers = [source for source in readers if source.is_usable() and source.reads(self._uri)]
         if self._is_from_itself:
             return readers
-        if fs.is_s3(self._uri):  # Keeping means copying there, which would slow an ordinary overwrite.
-            return []
         cached = self._cached()
 
-        def follows(source: Files) -> bool:
-            return source.is_table or (source in cached and source.is_within(self._uri))
+        def needs_old_files(source: Files) -> bool:
+            if source in cached and source.is_within(self._uri):
+                return False
+            if source.is_table:
+                return self._change.definition is not None
+            return not fs.is_s3(self._uri)  # There keeping means copying, and without its files the source fails.
 
-        return [source for source in readers if source.is_frozen or not follows(source)]
+        return [source for source in readers if source.is_frozen or needs_old_files(source)]
 
     @contextlib.contextmanager
-    def around_commit(self, deletion: deletions.Deletion, new_files: Sequence[str]) -> Iterator[None]:
+    def around_commit(self, new_files: Sequence[str]) -> Iterator[None]:
         """The commit must call `rescue`."""
         try:
-            self._prepare(deletion, new_files)
+            self._prepare(new_files)
             yield
         finally:
             self._finish()
 
-    def _prepare(self, deletion: deletions.Deletion, new_files: Sequence[str]) -> None:
+    def _prepare(self, new_files: Sequence[str]) -> None:
         if self._older_sources():
             gc.collect()  # Plans have cycles, and one that nothing can reach needs no files.
         self._session.scratch.delete_unused()
@@ -102,7 +108,7 @@ class KeptFiles:
         if not target:
             return
         if fs.is_s3(self._uri):
-            self._copy(deletions.doomed(self._uri, deletion, new_files, fs.children).files)
+            self._copy(deletions.doomed(self._uri, self._change.deletion, new_files, fs.children).files)
         else:
             self._make_folder(target)
 

@@ -197,12 +197,12 @@ def write(
         if source.reads(uri):
             source.follow_overwrite()
     # A statement of `hive` leaves no DataFrame behind.
-    kept = KeptFiles(session, frame.node, uri, cached) if deletes and not session.settings.is_hive else None
+    kept = KeptFiles(session, frame.node, uri, change, cached) if deletes and not session.settings.is_hive else None
     with staged(session, uri, dataclasses.replace(change, rescue=kept.rescue if kept else None)) as pending:
         files = output.stage(pending.staging, uri)
         if file_systems.is_s3(uri) and not deletes:  # Any other commit checks this itself.
             stream_logs.check_none_below(uri, folders_above(files))
         if change.announce:
             change.announce(files)
-        with kept.around_commit(change.deletion, files) if kept else contextlib.nullcontext():
+        with kept.around_commit(files) if kept else contextlib.nullcontext():
             return pending.commit(files, marks_success=_marks_success(session.settings))
