@@ -36,6 +36,7 @@ tusk_import_library(bzip2 bzlib.h bz2)
 tusk_import_library(re2lib re2/re2.h re2)
 # The archive, so that the kernels need no library beside them. Its code is position-independent.
 tusk_import_library(pcre2 pcre2.h libpcre2-32.a)
+target_link_libraries(pcre2 INTERFACE -Wl,--exclude-libs=libpcre2-32.a)  # libtusk must not export its functions.
 tusk_import_library(xxhash xxhash.h xxhash)
 
 # Each shared library slows the start of a command, so programs take Boost.Filesystem's archive. Its
