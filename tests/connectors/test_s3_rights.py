@@ -98,7 +98,8 @@ def test_a_random_history_leaves_the_models_rows(spark, minio, keys, number):
 
 @pytest.mark.parametrize("number", range(HISTORIES // 2))
 def test_a_random_history_leaves_the_models_rows_on_an_unreliable_server(spark, minio, keys, number):
-    with unreliable(spark, minio, keys, FIRST_SEED + number) as (proxy, through):
+    # A write tests its right to delete on a missing key, and a false 200 would pass for that right.
+    with unreliable(spark, minio, keys, FIRST_SEED + number, spared=NO_DELETES) as (proxy, through):
         History(spark, minio, through, FIRST_SEED + number).run()
     assert proxy.caused
 

@@ -198,17 +198,22 @@ class _UnreliableForwarder(_Forwarder):
 
 
 class Unreliable(Proxy):
-    """Answers a share of the requests with one of `faults`, but never the same request more than twice in a row."""
+    """Answers a share of the requests with one of `faults`, but never the same request more than twice in a row.
 
-    def __init__(self, server, seed, share=0.15, faults=tuple(FAULTS)):
+    Requests whose path holds `spared` get the server's own answer.
+    """
+
+    def __init__(self, server, seed, share=0.15, faults=tuple(FAULTS), spared=None):
         self._random, self._share, self._faults = random.Random(seed), share, faults
         self._in_a_row = collections.Counter()
-        self._server = server
+        self._server, self._spared = server, spared
         self.caused = collections.Counter()
         super().__init__(server)
         self.RequestHandlerClass = _UnreliableForwarder
 
     def next_fault(self, request):
+        if self._spared and self._spared in request.path:
+            return None
         what = request.command, request.path
         if self._random.random() >= self._share or self._in_a_row[what] >= 2:
             del self._in_a_row[what]
