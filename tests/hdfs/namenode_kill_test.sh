@@ -9,8 +9,13 @@ injects_faults
 deep=${TUSK_DEEP:+100}
 # The bugs that the power-loss test plants are in no program that ships.
 if grep -q 'planted\.' "$TUSK_BIN/tusk-namenode"; then fail "tusk-namenode contains planted bugs"; fi
-start_cluster --workers 1 -D dfs.replication=1 -D dfs.namenode.checkpoint.period=1s
-kill_hard "$(pid_of namenode)"
+# The clients expect an empty namespace.
+new_cluster() {
+  [ -z "${cluster:-}" ] || tusk cluster stop --dir "$cluster" >/dev/null
+  start_cluster --workers 1 -D dfs.replication=1 -D dfs.namenode.checkpoint.period=1s
+  kill_hard "$(pid_of namenode)"
+}
+new_cluster
 
 kills() {  # PROGRAM KILLS
   "$TUSK_BIN/../tests/namenode_kills" --namenode "$1" --conf "$HADOOP_CONF_DIR" \
@@ -18,6 +23,19 @@ kills() {  # PROGRAM KILLS
 }
 kills "$TUSK_BIN/tusk-namenode" "${TUSK_KILLS:-${deep:-5}}" ||
   { tail -n 30 "$scratch/namenode.log"; cat "$scratch/kills.log"; fail "an acknowledged operation is missing"; }
+cat "$scratch/kills.log"
+
+# With two name directories, either may be lost at each kill, unless it was still being filled.
+new_cluster
+cat >"$scratch/mirrored" <<END
+#!/usr/bin/env bash
+dirs=("$cluster/namenode" "$scratch/mirror")
+if cmp -s "\${dirs[0]}/history" "\${dirs[1]}/history"; then rm -r "\${dirs[RANDOM % 2]}"; fi
+exec "$TUSK_BIN/tusk-namenode" -D "dfs.namenode.edits.dir=\${dirs[1]}" "\$@"
+END
+chmod +x "$scratch/mirrored"
+kills "$scratch/mirrored" "${TUSK_KILLS:-${deep:-3}}" ||
+  { tail -n 30 "$scratch/namenode.log"; cat "$scratch/kills.log"; fail "an operation is missing in one name directory"; }
 cat "$scratch/kills.log"
 
 # The clients would notice: a NameNode that finds the end of its log cut off. Behind the last frame
