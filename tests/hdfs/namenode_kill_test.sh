@@ -41,6 +41,7 @@ cat "$scratch/kills.log"
 # The clients would notice: a NameNode that finds the end of its log cut off. Behind the last frame
 # there are zeros, which nobody misses.
 if [ -n "$deep" ]; then
+  new_cluster
   cat >"$scratch/forgetful" <<END
 #!/usr/bin/env bash
 newest=\$(ls "$(conf_value dfs.namenode.name.dir | sed 's|^file://||')"/current/edits/edits_* | tail -n 1)
