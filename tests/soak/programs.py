@@ -162,6 +162,17 @@ def follow_changing_sources(folder):
             database.execute("INSERT INTO outbox VALUES (1)")
 
 
+def archive_a_log(folder):
+    """Splits a log in Latin-1 by a pattern. One part replaces the log, and the other is then written from the old rows."""
+    from pyspark.sql import SparkSession
+
+    spark = SparkSession(context())
+    lines = spark.read.text(f"{folder}/log").distinct()
+    is_new = lines.value.rlike(r"(?<=\s)\d*[02468]\Z")
+    lines.where(is_new).write.mode("overwrite").text(f"{folder}/log")
+    lines.where(~is_new).write.text(f"{folder}/archive")
+
+
 def fit_twice(folder, algorithm):
     """The first fit runs in this process, where nothing disturbs it. The second runs on the workers."""
     from pyspark.ml import classification, clustering, recommendation, regression

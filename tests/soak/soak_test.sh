@@ -45,7 +45,8 @@ prepare_hosts() {
     SOAK_DAEMONS+=" datanode-$host nodemanager-$host${ha:+ journalnode-$host}"
     for disk in 1 2 3; do on "$host" mount --mkdir -t tmpfs -o size=1g,mode=755 disk "$own_disk/$disk"; done
   done
-  settings+=("tusk.cluster.secret.file=$scratch/secret" "hadoop.tmp.dir=$own_disk/tmp" "dfs.namenode.name.dir=$own_disk/name"
+  settings+=("tusk.cluster.secret.file=$scratch/secret" "hadoop.tmp.dir=$own_disk/tmp"
+    "dfs.namenode.name.dir=$own_disk/name,$own_disk/mirror"
     "dfs.datanode.data.dir=$own_disk/1/data,$own_disk/2/data" dfs.datanode.failed.volumes.tolerated=1
     "yarn.nodemanager.local-dirs=$own_disk/3/local" "yarn.nodemanager.log-dirs=$own_disk/logs")
   if [ -n "$ha" ]; then

@@ -162,6 +162,16 @@ def follow_changing_sources(user, folder, draw):
     assert found == ["1000", "1", "2000", "2", "3000", "3"], f"rows of the view and of the RDD: {found}"
 
 
+def archive_a_log(user, folder, draw):
+    lines = [f"{name} {number}".encode("latin-1") for name in ("Müller", "Möller") for number in range(20_000)]
+    user.dfs("-mkdir", f"{folder}/log")
+    user.dfs("-put", "-", f"{folder}/log/first", data=b"\n".join(lines))
+    user.submit("archive_a_log", folder)
+    for name, expected in ("log", lines[::2]), ("archive", lines[1::2]):
+        found = patiently(user.dfs, "-cat", f"{folder}/{name}/part-*").splitlines()
+        assert sorted(found) == sorted(expected), f"the {name} has {len(found)} lines, or other bytes"
+
+
 def fit_a_model(user, folder, draw):
     algorithm = draw.choice(["logistic", "forest", "boosting", "kmeans", "als"])
     expected, found = map(float, user.submit("fit_twice", folder, algorithm))
@@ -198,3 +208,4 @@ def hive_partitions(user, folder, draw):
 ALL = [put_and_read, read_while_replaced, query_while_replaced, count_words, deal_out_keys, overwrite_a_table]
 ALL += [order_and_chance, cached_arrays, native_rdd, log_through_libhdfs, hive_partitions, query_a_cached_table]
 ALL += [fit_a_model, stream_files, large_results, follow_changing_sources, query_large_tables, session_behind_a_nat]
+ALL += [archive_a_log]
