@@ -95,13 +95,12 @@ eventually 30 jobs_are_gone
 expect_failure at node2 'tusk job run -fs file:/// wordcount /etc/passwd /tmp/counts'
 expect_contains "$failure" "is refused where jobs have a user of their own"
 helper=/usr/lib/tusk/bin/tusk-container-executor
-run_true='--protocol=1 0 /bin/true 3>/dev/null 4>/dev/null'
-expect_failure at node1 "$helper $run_true"
+expect_failure at node1 "$helper /bin/true"
 expect_contains "$failure" "may only be called by the user tusk"
-expect_failure at node1 "runuser -u nobody -- $helper $run_true"
+expect_failure at node1 "runuser -u nobody -- $helper /bin/true"
 expect_contains "$failure" "Permission denied"
 expect_failure at node1 "cp /etc/passwd /tmp; trap 'cp /tmp/passwd /etc' EXIT
-  sed -i -E 's/^(tusk-job:x:)[0-9]+/\10/' /etc/passwd; runuser -u tusk -- $helper $run_true"
+  sed -i -E 's/^(tusk-job:x:)[0-9]+/\10/' /etc/passwd; runuser -u tusk -- $helper /bin/true"
 expect_contains "$failure" "root's ids must not be those of tusk-job"
 expect_failure at node1 "install $helper /tmp/plain
   runuser -u tusk -- timeout 20 tusk nodemanager -D tusk.nodemanager.container-executor=/tmp/plain"

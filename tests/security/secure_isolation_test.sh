@@ -66,7 +66,7 @@ expect_equal "$(as teacher $helper --id-of alice)" 40000
 expect_failure $helper --id-of alice
 expect_contains "$failure" "may only be called by the user teacher"
 for id in 0 39999 50000 64002 $((2 ** 32 + 40000)); do
-  expect_failure as teacher $helper --protocol=1 0 $id /bin/true 3>/dev/null 4>/dev/null
+  expect_failure as teacher $helper $id /bin/true
   expect_contains "$failure" "switches only to the ids 40000 to 49999"
 done
 for path in $helper.conf ${helper%/*}; do

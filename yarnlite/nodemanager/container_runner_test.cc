@@ -163,6 +163,14 @@ TEST_F(ContainerRunnerTest, TheCommandGetsNoneOfTheLaunchersFiles) {
   EXPECT_EQ(ExitCode(1), 0);
 }
 
+TEST(ContainerRunnerStartTest, WithoutTheProtocolACommandEndsWithItsCallersPipe) {
+  ASSERT_OK_AND_ASSIGN(
+      const auto launcher,
+      ChildProcess::Spawn({.argv = {TUSK_LAUNCHER, "sleep", "1000"}, .stdin_from = Stdio::Pipe()}));
+  launcher->CloseStdin();
+  EXPECT_EQ(launcher->Wait().code(), 128 + SIGKILL);
+}
+
 TEST(ContainerRunnerStartTest, ALauncherThatRefusesOurProtocolIsNamed) {
   EXPECT_THAT(ContainerRunner::Create("/bin/false", [](const ContainerId&, int) {}),
               MessageContains("/bin/false is of another version"));

@@ -58,7 +58,7 @@ int ExitCodeOf(int status) {
   char** const command = arguments.command;
   setpgid(0, 0);
   // Outside its cgroup the command is still under the NodeManager's memory watch.
-  if (write(kLauncherCgroupFd, "0", 1) != 1) Fail("enter the cgroup");
+  if (arguments.outlives && write(kLauncherCgroupFd, "0", 1) != 1) Fail("enter the cgroup");
   // This comes first, because a change of ids may cancel the signal that is asked for next.
   const uid_t user = geteuid();
   if (getuid() != user && setresuid(user, user, user) != 0) _exit(Fail("setresuid"));
@@ -135,6 +135,8 @@ int Supervise(pid_t command, int signals, long grace_ms) {
 }  // namespace
 
 LauncherArguments ParseLauncherArguments(int argc, char** argv) {
+  if (argc < 2) return {};
+  if (argv[1][0] != '-') return {.command = argv + 1};
   if (argc < 4 || strcmp(argv[1], kLauncherProtocol) != 0) return {};
   char* end = nullptr;
   const long grace_ms = strtol(argv[2], &end, 10);
@@ -142,7 +144,7 @@ LauncherArguments ParseLauncherArguments(int argc, char** argv) {
       fcntl(kLauncherCgroupFd, F_SETFD, FD_CLOEXEC) != 0) {
     return {};
   }
-  return {.command = argv + 3, .grace_ms = grace_ms};
+  return {.command = argv + 3, .outlives = true, .grace_ms = grace_ms};
 }
 
 int RunSupervised(const LauncherArguments& arguments) {
@@ -154,13 +156,14 @@ int RunSupervised(const LauncherArguments& arguments) {
   const int signals = signalfd(-1, &child_signal, SFD_CLOEXEC | SFD_NONBLOCK);
   if (signals < 0) return Fail("signalfd");
   const pid_t launcher = getpid();
-  if (dprintf(kLauncherStatusFd, "%d\n", launcher) < 0) return Fail("write the status");
+  if (arguments.outlives && dprintf(kLauncherStatusFd, "%d\n", launcher) < 0)
+    return Fail("write the status");
   const pid_t command = fork();
   if (command < 0) return Fail("fork");
   if (command == 0) BecomeCommand(arguments, launcher);
   setpgid(command, command);  // both sides: whoever is first
   const int exit_code = Supervise(command, signals, arguments.grace_ms);
-  dprintf(kLauncherStatusFd, "%d\n", exit_code);
+  if (arguments.outlives) dprintf(kLauncherStatusFd, "%d\n", exit_code);
   return exit_code == kLauncherAbandoned ? 128 + SIGKILL : exit_code;
 }
 

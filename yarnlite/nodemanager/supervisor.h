@@ -6,6 +6,9 @@
 // that a child which has left the group (daemonized) is found too. When the command ends, whatever
 // it left behind is killed.
 //
+//   launcher COMMAND...
+// kills the command when the pipe's other end closes. It is for short commands, such as trials.
+//
 //   launcher --protocol=1 GRACE_MS COMMAND...
 // outlives the NodeManager. The pipe has a name, so the next one can open it. The command is killed
 // when nobody has had the pipe open for GRACE_MS, or sooner if its name is removed. Descriptor 3
@@ -29,6 +32,7 @@ inline constexpr int kLauncherAbandoned = -1;
 
 struct LauncherArguments {
   char** command = nullptr;  // null if the call is malformed, or lacks its descriptors
+  bool outlives = false;     // whether it is the second form
   long grace_ms = 0;
 };
 LauncherArguments ParseLauncherArguments(int argc, char** argv);

@@ -32,8 +32,7 @@
 namespace tusk::yarnlite {
 namespace {
 
-constexpr char kUsage[] =
-    "usage: tusk-container-executor --protocol=1 GRACE_MS [ID] /PROGRAM ARGUMENTS...";
+constexpr char kUsage[] = "usage: tusk-container-executor [ID] /PROGRAM ARGUMENTS...";
 
 struct Account {
   uid_t user;
@@ -103,7 +102,7 @@ int Main(int argc, char** argv) {
   clearenv();
   umask(022);
   LauncherArguments arguments = ParseLauncherArguments(argc, argv);
-  closefrom((arguments.command != nullptr ? kLauncherCgroupFd : STDERR_FILENO) + 1);
+  closefrom((arguments.outlives ? kLauncherCgroupFd : STDERR_FILENO) + 1);
   if (geteuid() != 0) {
     Refuse("it is not setuid root: it needs owner root, mode 4750 and a mount without nosuid");
   }
