@@ -74,6 +74,18 @@ Status CopyFolder(Env* env, const std::string& from, const std::string& to) {
   return Status::Ok();
 }
 
+// Filling would move aside, and later delete, what a DataNode or another program keeps there.
+Status CheckHoldsNoOtherData(Env* env, const std::string& dir) {
+  const std::string current = CurrentOf(dir);
+  if (!env->Exists(current)) return Status::Ok();
+  ASSIGN_OR_RETURN(const std::vector<DirEntry> entries, env->List(current));
+  const auto is_of_namespace = [](const DirEntry& entry) {
+    return entry.is_dir && (entry.name == "edits" || entry.name == "image");
+  };
+  if (entries.empty() || std::ranges::any_of(entries, is_of_namespace)) return Status::Ok();
+  return FailedPreconditionError(current + " holds other data than a namespace of Tusk");
+}
+
 // Wherever it breaks off, `dir` holds its earlier namespace, none, or the whole copy.
 Status FillNameDir(Env* env, const std::string& source, const std::string& dir) {
   const std::string current = CurrentOf(dir);
@@ -161,6 +173,7 @@ StatusOr<std::unique_ptr<NameDirMirror>> NameDirMirror::Open(Env* disk, const st
   std::vector<std::string> others = dirs;
   std::erase(others, source);
   for (const std::string& dir : others) {
+    RETURN_IF_ERROR(CheckHoldsNoOtherData(disk, dir));
     ASSIGN_OR_RETURN(std::unique_ptr<FileLock> lock, StorageDir::Lock(disk, dir));
     mirror->locks_.push_back(std::move(lock));
   }

@@ -61,6 +61,13 @@ class NameDirsTest : public ::testing::Test {
   std::string acknowledged_;
 };
 
+TEST_F(NameDirsTest, TheFolderOfADataNodeIsLeftAlone) {
+  ASSERT_OK(disk_->MakeDirs("/b/current/BP-1"));
+  ASSERT_OK(disk_->WriteFileAtomically("/b/current/VERSION", "storageType=DATA_NODE\n"));
+  EXPECT_THAT(Start({"/a", "/b"}), MessageContains("/b/current holds other data"));
+  EXPECT_TRUE(disk_->Exists("/b/current/BP-1"));
+}
+
 TEST_F(NameDirsTest, APowerLossAtAnyWriteLeavesAllThatWasAcknowledged) {
   bool was_stopped = true;
   for (int n = 1; was_stopped; ++n) {
