@@ -32,11 +32,12 @@ def _bucket(s3):
     server.client().create_dir("data")
 
 
-def run(words, settings=None):
+def run(words, settings=None, file_system="file:///"):
     """Runs a command in this process, which is much faster than a new one."""
     out = io.TextIOWrapper(io.BytesIO(), "utf-8")
     with contextlib.redirect_stdout(out), contextlib.redirect_stderr(io.StringIO()) as err, mock.patch.dict(os.environ):
-        code = main.run(words, {**server.keys(), **(settings or {})})
+        default = {"fs.defaultFS": file_system} if file_system else {}
+        code = main.run(words, {**server.keys(), **default, **(settings or {})})
     return code, out.buffer.getvalue().decode(), err.getvalue()
 
 
@@ -68,6 +69,19 @@ class Commands(WithFolders):
 
     def test_output_exit_codes_and_files_are_those_of_hadoop(self):
         self.assertEqual(s3_transcript.replay(server, str(self.local), run), s3_transcript.TRANSCRIPT.read_text())
+
+    def test_without_a_cluster_only_a_uri_replaces_or_deletes_local_files(self):
+        self.put({"a": b"theirs"})
+        for name in "a", "b":
+            (self.local / name).write_text("mine")
+        mirror = ["distcp", "-update", "-delete", self.s3]
+        for words in mirror, ["distcp", "-overwrite", self.s3], ["dfs", "-cp", "-f", f"{self.s3}/a"]:
+            code, _, errors = run([*words, str(self.local)], file_system="")
+            self.assertNotEqual(code, 0)
+            self.assertIn("no cluster is configured", errors)
+        self.assertEqual([file.read_text() for file in self.local.iterdir()], ["mine", "mine"])
+        self.assertEqual(run([*mirror, self.local.as_uri()], file_system="")[0], 0)
+        self.assertEqual([file.read_text() for file in self.local.iterdir()], ["theirs"])
 
     def test_the_program_takes_keys_from_options_files_and_variables(self):
         self.hadoop("fs", "-put", "-", f"{self.s3}/a", input="text", check=True)

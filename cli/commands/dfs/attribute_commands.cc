@@ -65,6 +65,7 @@ void Apply(Shell& shell, const Options& options, size_t skip,
     return changed.ok();
   };
   ForEachPath(shell, paths, [&](PathItem& item) {
+    if (!MayChange(shell, item)) return;
     if (options.Has("R")) {
       Walk(shell, item, one);
     } else {

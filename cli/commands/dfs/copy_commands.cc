@@ -1,6 +1,7 @@
 // -put, -get, -cp, -moveFromLocal, -getmerge, -appendToFile.
 #include <algorithm>
 #include <cstdio>
+#include <filesystem>
 
 #include "cli/commands/dfs/shell_command.h"
 #include "cli/commands/dfs/transfer.h"
@@ -102,7 +103,7 @@ void PutStdin(Shell& shell, PathItem target, TransferOptions options) {
     shell.Error(IsADirectory(target.text));
   } else if (target.exists() && !options.overwrite) {
     shell.Error(FileExists(target.text));
-  } else if (MayDestroy(shell, target)) {
+  } else if (MayChange(shell, target)) {
     const Status copied = CopyFromStdin(target, options);
     if (!copied.ok()) shell.Error(copied, target.text);
   }
@@ -309,6 +310,15 @@ Status RunGetMerge(Shell& shell, const std::vector<std::string>& words) {
     shell.Error(target.ok() ? IsADirectory(destination) : target.status().message());
     return Status::Ok();
   }
+  const auto is_target = [&](const PathItem& file) {
+    std::error_code error;
+    return InOneFileSystem(file, *target) &&
+           std::filesystem::equivalent(file.path, target->path, error);
+  };
+  if (std::ranges::any_of(files, is_target)) {
+    shell.Error("`" + destination + "': is also a source, and would be emptied before it is read");
+    return Status::Ok();
+  }
   std::shared_ptr<FileSystem> local = shell.Local();
   StatusOr<std::unique_ptr<FileWriter>> to = local->Create(destination, {.overwrite = true});
   if (!to.ok()) {
@@ -345,6 +355,7 @@ Status RunAppendToFile(Shell& shell, const std::vector<std::string>& words) {
     shell.Error(IsADirectory(target->text));
     return Status::Ok();
   }
+  if (!MayChange(shell, *target)) return Status::Ok();
   const bool from_stdin = options.arguments.size() == 1 && options.arguments[0] == "-";
   std::vector<PathItem> sources;
   if (!from_stdin) sources = FindSources(shell, options.arguments, /*local=*/true);

@@ -115,7 +115,7 @@ TEST_F(DfsShellTest, PutOntoAnExistingFileIsRefusedWithoutF) {
   EXPECT_EQ(Run("cat", {Path("b")}), "1");
 }
 
-TEST_F(DfsShellTest, WithoutADefaultFileSystemOnlyAUriDeletesOrReplacesLocalFiles) {
+TEST_F(DfsShellTest, WithoutADefaultFileSystemOnlyAUriChangesLocalFiles) {
   Write("input/a", "mine");
   Write("other/input/a", "new");
   configuration_ = Configuration();
@@ -124,6 +124,9 @@ TEST_F(DfsShellTest, WithoutADefaultFileSystemOnlyAUriDeletesOrReplacesLocalFile
       {"rm", {"-f", "-skipTrash", Path("input/*")}},
       {"rmr", {Path("input")}},
       {"truncate", {"0", Path("input/a")}},
+      {"chmod", {"-R", "777", Path("input")}},
+      {"chown", {"nobody", Path("input")}},
+      {"appendToFile", {Path("other/input/a"), Path("input/a")}},
       {"put", {"-f", Path("other/input/a"), Path("input")}},
       {"cp", {"-f", Path("other/input"), Path("")}},
       {"moveFromLocal", {"-f", Path("other/input/a"), Path("input/a")}}};
@@ -139,10 +142,12 @@ TEST_F(DfsShellTest, WithoutADefaultFileSystemOnlyAUriDeletesOrReplacesLocalFile
   EXPECT_EQ(exit_code_, 0);
 }
 
-TEST_F(DfsShellTest, AFileThatIsMovedOntoItselfStays) {
+TEST_F(DfsShellTest, AFileThatIsMovedOrMergedOntoItselfStays) {
   Write("a", "mine");
   Run("moveFromLocal", {"-f", Path("a"), Path("")});
   EXPECT_THAT(errors_, ::testing::HasSubstr("are identical"));
+  Run("getmerge", {Path(""), Path("a")});
+  EXPECT_THAT(errors_, ::testing::HasSubstr("is also a source"));
   EXPECT_EQ(Run("cat", {Path("a")}), "mine");
 }
 

@@ -66,7 +66,7 @@ Status RunTruncate(Shell& shell, const std::vector<std::string>& words) {
                                       ", truncate size: " + std::to_string(length) + ".");
       return Status::Ok();
     }
-    if (!MayDestroy(shell, item)) return Status::Ok();
+    if (!MayChange(shell, item)) return Status::Ok();
     ASSIGN_OR_RETURN(const bool done, item.fs->Truncate(item.path, length));
     if (done) {
       std::printf("Truncated %s%s\n", item.text.c_str(), to_length.c_str());

@@ -235,7 +235,7 @@ bool InOneFileSystem(const PathItem& one, const PathItem& other) {
   return one.fs == other.fs || one.fs->Resolve(other.fs->uri() + "/").ok();
 }
 
-bool MayDestroy(Shell& shell, const PathItem& item) {
+bool MayChange(Shell& shell, const PathItem& item) {
   if (!item.is_local_by_default || !item.exists()) return true;
   shell.Error(Quoted(item.text, "no cluster is configured, so this is the local file://") +
               item.path + "; run `tusk cluster start`, or name that URI if you mean it");

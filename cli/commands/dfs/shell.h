@@ -105,8 +105,8 @@ std::string NoSuchFileAt(const PathItem& item);
 bool HasPlace(Shell& shell, const PathItem& item);
 // Also true where the two URIs name one NameNode differently. It may look up those names.
 bool InOneFileSystem(const PathItem& one, const PathItem& other);
-// Complains and gives false if `item` must not be deleted or replaced, because it is local only by default.
-bool MayDestroy(Shell& shell, const PathItem& item);
+// Complains and gives false if `item` must not be deleted or changed, because it is local only by default.
+bool MayChange(Shell& shell, const PathItem& item);
 // What is said when a directory would be copied or moved onto or into itself; empty when it is not.
 std::string LoopError(const PathItem& source, const PathItem& target);
 

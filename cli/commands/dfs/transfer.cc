@@ -189,7 +189,7 @@ bool Transfer::Add(const PathItem& source, PathItem target) {
     shell_.Error(FileExists(target.text));
     return false;
   }
-  if (!MayDestroy(shell_, target)) return false;
+  if (!MayChange(shell_, target)) return false;
   total_bytes_ += source.status->length;
   queued_targets_.insert(target.path);
   jobs_.push_back({source, std::move(target)});

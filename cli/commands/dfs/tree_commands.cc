@@ -92,7 +92,7 @@ class Remover {
       shell_.Error("`/': Input/output error");
       return;
     }
-    if (!MayDestroy(shell_, item)) return;
+    if (!MayChange(shell_, item)) return;
     const StatusOr<bool> keeps_trash = KeepsTrash(*item.fs);
     if (!keeps_trash.ok() || *keeps_trash) {
       const Status moved = keeps_trash.ok() ? MoveToTrash(item) : keeps_trash.status();

@@ -108,6 +108,9 @@ def _copy_all(shell: Shell, sources: list[Item], target: Item) -> None:
 def copy(shell: Shell, from_local: bool = False, to_local: bool = False) -> None:
     *names, last = shell.arguments if len(shell.arguments) > 1 else [*shell.arguments, "."]
     target = _find_target(shell, last, to_local)
+    may_replace = "f" in shell.options and target.entry is not None
+    if may_replace and not to_local and paths.is_local_by_default(last, shell.settings):
+        raise path_error(last, paths.no_cluster_reason(target.uri))
     if from_local and names == ["-"]:
         _put_standard_input(shell, target)
         return

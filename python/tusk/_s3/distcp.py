@@ -159,6 +159,9 @@ def run(words: list[str], settings: Mapping[str, str]) -> int:
     try:
         options = distcp_options.parse(words)
         target = paths.qualified(options.target, settings)
+        old = fs.status(target) if paths.is_local_by_default(options.target, settings) else None
+        if old and (options.update or options.overwrite or not old.is_folder):
+            raise InvalidInput(f"{options.target}: {paths.no_cluster_reason(target)}")
         _DistCp(options, _find_sources(options, settings), target).run()
     except InvalidInput as mistake:
         _say(mistake)

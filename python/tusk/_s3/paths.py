@@ -44,6 +44,15 @@ def qualified(text: str, settings: Mapping[str, str]) -> str:
         raise OSError(str(failure)) from None
 
 
+def is_local_by_default(text: str, settings: Mapping[str, str]) -> bool:
+    """Such a path was probably meant for the DFS, so nothing there may be replaced or deleted."""
+    return "fs.defaultFS" not in settings and not _parts(text)[0]
+
+
+def no_cluster_reason(uri: str) -> str:
+    return f"no cluster is configured, so this is the local {uri}; run `tusk cluster start`, or name that URI if you mean it"
+
+
 def matches(pattern: str) -> list[Entry]:
     try:
         return sorted(globs.matches(fs, pattern))
