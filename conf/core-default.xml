@@ -269,6 +269,6 @@
   <property>
     <name>tusk.cluster.shared</name>
     <value>false</value>
-    <description>Whether the machine's other accounts may use an unsecured cluster, under any name, and so run commands as its owner. Unset, it is true if fs.defaultFS is not on loopback, or if the site files are those in /etc/tusk.</description>
+    <description>Whether other accounts and machines may use an unsecured cluster, under any name, and so run commands as its owner. Unset, it is true if fs.defaultFS is not on loopback, or if the site files are those in /etc/tusk.</description>
   </property>
 </configuration>

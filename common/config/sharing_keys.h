@@ -11,7 +11,7 @@ inline constexpr BoolKey kClusterShared{
     .name = "tusk.cluster.shared",
     .fallback = false,
     .doc =
-        "Whether the machine's other accounts may use an unsecured cluster, under any name, and so "
+        "Whether other accounts and machines may use an unsecured cluster, under any name, and so "
         "run commands as its owner. Unset, it is true if fs.defaultFS is not on loopback, or if "
         "the site files are those in /etc/tusk."};
 

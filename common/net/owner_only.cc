@@ -7,7 +7,6 @@
 
 #include <array>
 #include <atomic>
-#include <cerrno>
 #include <cstring>
 #include <optional>
 #include <string>
@@ -36,14 +35,6 @@ std::optional<uid_t> AccountAtUnixSocket(int connection) {
   return credentials.uid;
 }
 
-// A socket can be bound only to an address of this machine.
-bool IsAnotherMachine(const SocketAddress& peer) {
-  const StatusOr<SocketAddress> any_port = SocketAddress::Parse(peer.host(), 0);
-  if (!any_port.ok()) return false;
-  const Fd probe(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-  return ::bind(probe.get(), any_port->raw(), any_port->size()) != 0 && errno == EADDRNOTAVAIL;
-}
-
 // In WSL2's mirrored mode, programs of Windows reach 127.0.0.1 through an interface of this name, and
 // have no socket in Linux. Any Linux account there can start such a program, so none gains by this.
 bool ComesFromWindows(int connection) {
@@ -70,7 +61,7 @@ bool IsAdmittedPeer(int connection) {
   if (peer.family() != AF_INET) return false;
   const std::optional<uid_t> account = PeerSocketOwner(peer, local);
   if (account.has_value()) return IsOwnerOrRoot(account);
-  return IsLoopback(local) ? ComesFromWindows(connection) : IsAnotherMachine(peer);
+  return IsLoopback(local) && ComesFromWindows(connection);
 }
 
 }  // namespace

@@ -1,11 +1,10 @@
-// Closes the ports of this process to the other accounts of its machine.
+// Closes the ports of this process to other accounts and other machines.
 //
 // Every server that admits callers without a secret asks CheckPeer once for each connection. Root is
-// admitted, since it could become the owner anyway, and relays such as WSL2's run as root. So are other
-// machines, which reach only the ports that a key has opened to the network.
+// admitted, since it could become the owner anyway, and relays such as WSL2's run as root.
 //
 // Threads: thread-safe.
-// Fails:   closed. A peer on this machine whose account cannot be told is refused.
+// Fails:   closed. A peer whose account cannot be told is refused.
 #pragma once
 
 #include "common/base/status.h"

@@ -104,16 +104,18 @@ on node2 sh -ec 'ip address flush dev lo; ip address add 10.78.0.2/32 dev cable;
 expect_equal "$(from_second_host_over eth1)" 403
 expect_equal "$(from_second_host_over loopback0)" 200
 
-echo "--- a key opens its port to other hosts, but not to other accounts"
+echo "--- an address that guides copy lets in neither other hosts nor other accounts"
 ann own tusk cluster stop
 ann own tusk cluster start -D yarn.resourcemanager.webapp.address=0.0.0.0:20016 >/dev/null
-on node2 "${curl[@]}" -o /dev/null http://10.77.0.1:20016/cluster
+expect_failure on node2 "${curl[@]}" http://10.77.0.1:20016/cluster
+expect_contains "$failure" 403
 expect_failure bo "${curl[@]}" http://10.77.0.1:20016/cluster
 expect_contains "$failure" 403
 
 echo "--- one option shares the cluster"
 ann own tusk cluster stop
 expect_contains "$(ann own tusk cluster start --share)" "Anybody on this machine can use it"
+on node2 "${curl[@]}" -o /dev/null http://10.77.0.1:20016/cluster
 expect_equal "$(bo hdfs --config "$own/conf" dfs -cat /tmp/essay)" essay
 ann own hdfs dfs -chmod 777 /
 bo HADOOP_CONF_DIR="$own/conf" tusk job run wordcount /tmp/essay /tmp/counts >job.log 2>&1 || fail "$(cat job.log)"

@@ -102,7 +102,7 @@ void CheckSecuritySettings(const Configuration& conf, Findings* findings) {
   const auto is_on = [&](const BoolKey& key) { return conf.Get(key).value_or(key.fallback); };
   if (!is_on(keys::kSecureMode)) {
     return findings->Note(
-        "secure mode is off, so whoever reaches the cluster can act under any name",
+        "secure mode is off, so whoever the cluster admits can act under any name",
         "start it with --secure, or on hosts see `tusk setup secure --help`");
   }
   if (is_on(keys::kEncryption)) {
