@@ -213,14 +213,60 @@ def test_names_and_kept_rows_are_written_after_an_overwrite(spark, tmp_path, nam
     assert spark.catalog.isCached(f"v{name}") and ids(spark.table(name)) == [2, 3]
     saved.write.partitionBy("k").json(f"{tmp_path.as_uri()}/out")
     cached = spark.read.json(f"{tmp_path.as_uri()}/out").cache()
-    for _ in range(2):
-        cached.drop("k").write.json(f"{tmp_path.as_uri()}/out/k=1", "overwrite")
+    cached.drop("k").write.json(f"{tmp_path.as_uri()}/out/k=1", "overwrite")
     assert ids(spark.read.json(f"{tmp_path.as_uri()}/out")) == [0, 1]
 
 
-def test_a_second_overwrite_that_ignores_missing_files_keeps_the_rows(spark, tmp_path):
+def test_an_overwrite_that_ignores_missing_files_keeps_the_rows_of_their_successors(spark, tmp_path):
     add_file(tmp_path)
     frame = spark.read.option("ignoreMissingFiles", True).json(tmp_path.as_uri())
-    for _ in range(3):
-        frame.write.json(tmp_path.as_uri(), "overwrite")
+    (file,) = tmp_path.iterdir()
+    file.rename(tmp_path / "successor.json")
+    frame.write.json(tmp_path.as_uri(), "overwrite")
     assert ids(spark.read.json(tmp_path.as_uri())) == [1]
+
+
+@pytest.mark.parametrize("pattern", ["", "/*.parquet"])
+def test_kept_rows_do_not_replace_newer_ones_unless_they_are_a_checkpoint(spark, tmp_path, pattern):
+    path = (tmp_path / "out").as_uri()
+    spark.range(2).write.parquet(path)
+    cached = spark.read.parquet(path + pattern).cache()
+    cached.union(spark.range(10, 11)).write.parquet(path, "overwrite")
+    with pytest.raises(Exception, match="would lose what has been written since"):
+        cached.union(spark.range(11, 12)).write.parquet(path, "overwrite")
+    assert ids(spark.read.parquet(path)) == [0, 1, 10]
+    cached.localCheckpoint().write.parquet(path, "overwrite")
+    assert ids(spark.read.parquet(path)) == [0, 1]
+
+
+def test_an_old_view_does_not_replace_what_its_table_has_gained(spark, name):
+    spark.range(2).write.saveAsTable(name)
+    spark.table(name).createTempView(f"v{name}")
+    overwrite = f"INSERT OVERWRITE {name} SELECT * FROM v{name}"
+    spark.sql(overwrite)
+    spark.sql(f"INSERT INTO {name} VALUES (7)")
+    with pytest.raises(Exception, match="would lose what has been written since"):
+        spark.sql(overwrite)
+    spark.sql(f"REFRESH TABLE v{name}")
+    spark.sql(overwrite)
+    assert ids(spark.table(name)) == [0, 1, 7]
+
+
+def test_one_frame_overwrites_each_of_its_partitions_in_turn(spark, tmp_path):
+    path = (tmp_path / "out").as_uri()
+    spark.range(4).selectExpr("id", "id % 2 k").write.partitionBy("k").parquet(path)
+    frame = spark.read.parquet(path)
+    for k in (0, 1):
+        writer = frame.where(f"k = {k}").selectExpr("id + 10 id", "k").write
+        writer.option("partitionOverwriteMode", "dynamic").parquet(path, "overwrite", "k")
+    assert ids(spark.read.parquet(path)) == [10, 11, 12, 13]
+
+
+def test_patterns_do_not_match_kept_files(spark, tmp_path):
+    path = (tmp_path / "out").as_uri()
+    spark.range(2).write.csv(path)
+    frame = spark.read.csv(path)
+    frame.where("_c0 = '1'").write.csv(path, "overwrite")
+    pattern = f"{tmp_path.as_uri()}/*/*.csv"
+    assert spark.sparkContext.textFile(pattern).collect() == ["1"]
+    assert (spark.read.csv(pattern).count(), frame.count()) == (1, 2)

@@ -14,11 +14,13 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 
 from pyspark.errors import PySparkException
 
+from tusk._client.errors import analysis_error
 from tusk._fs import deletions, overlap, staging
 from tusk._fs import file_systems as fs
 from tusk._fs.commits import Change
 from tusk._tables.files.host import Host
-from tusk._tables.files.scans import Files
+from tusk._tables.files.listing import is_hidden
+from tusk._tables.files.scans import Files, files_in
 from tusk._tables.plan import nodes
 from tusk.errors import SparkException
 
@@ -62,11 +64,28 @@ class KeptFiles:
         self._session = session
         self._uri = uri
         self._cached = cached
+        self._inputs = files_in(root)
         self._is_from_itself = has_rows_of(root, uri)
         self._sources: list[Files] = []
         self._wanted: dict[str, fs.Entry] = {}
         self._moved: dict[str, str] = {}
         self._folder = ""
+
+    def check_inputs_are_current(self, new_files: Sequence[str]) -> None:
+        """Refuses to replace newer files with rows that were kept from before an earlier overwrite."""
+        if not any(source.is_frozen and source.overlaps(self._uri) for source in self._inputs):
+            return
+        known = {file.entry.uri for source in self._inputs for file in source.files}
+        doomed = deletions.doomed(self._uri, self._change.deletion, new_files, fs.children).files
+        visible = [name for name in doomed if not any(map(is_hidden, name.split("/")))]
+        if all(staging.below(self._uri, name) in known for name in visible):
+            return
+        text = (
+            f"This DataFrame has the rows from before {fs.shown(self._uri)} was overwritten, so writing it there would "
+            "lose what has been written since. Read the folder or table again. To go back on purpose, write the "
+            "DataFrame's localCheckpoint()."
+        )
+        raise analysis_error("UNSUPPORTED_OVERWRITE.PATH", text)
 
     def _older_sources(self) -> list[Files]:
         with _lock:
@@ -125,8 +144,8 @@ class KeptFiles:
         self._session.executor.server().remove_at_end(self._folder)
 
     def _place_for(self, uri: str, number: int) -> str:
-        """Formats go by the ending of a file's name."""
-        return f"{self._folder}/{number}-{uri.rpartition('/')[2][-200:]}"
+        """Formats go by the ending of a file's name. The dot hides the file from patterns such as lake/*/*.csv."""
+        return f"{self._folder}/.{number}-{uri.rpartition('/')[2][-200:]}"
 
     def _copy(self, doomed: Sequence[str]) -> None:
         self._folder = staging.below(self._uri, staging.new_name())
@@ -149,5 +168,5 @@ class KeptFiles:
         elif self._folder:
             with contextlib.suppress(OSError):
                 fs.delete(self._folder)
-        self._sources = []  # They keep this object, and must not keep each other.
+        self._inputs = self._sources = []  # They keep this object, and must not keep each other.
         self._wanted = {}

@@ -221,6 +221,11 @@ class Files(Source):
         """Unlike `is_within`, it also holds for one of its partitions."""
         return self.is_within(uri) or self._has_files_within(uri)
 
+    def overlaps(self, uri: str) -> bool:
+        """Whether a new read of its paths could find files in this folder."""
+        fixed_parts = [GLOB.split(each)[0] if GLOB.search(each) else f"{each}/" for each in self.uris]
+        return self.is_within(uri) or f"{uri}/".startswith(tuple(fixed_parts))
+
     def _has_files_within(self, uri: str) -> bool:
         return any(f"{file.entry.uri}/".startswith(f"{uri}/") for file in self.files)
 

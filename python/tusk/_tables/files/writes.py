@@ -202,6 +202,8 @@ def write(
         files = output.stage(pending.staging, uri)
         if file_systems.is_s3(uri) and not deletes:  # Any other commit checks this itself.
             stream_logs.check_none_below(uri, folders_above(files))
+        if kept:
+            kept.check_inputs_are_current(files)
         if change.announce:
             change.announce(files)
         with kept.around_commit(files) if kept else contextlib.nullcontext():
