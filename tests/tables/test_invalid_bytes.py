@@ -65,6 +65,33 @@ def test_functions_see_the_bytes(log):
     assert list(zip(answers, log.selectExpr(*answers).collect()[1])) == list(answers.items())
 
 
+@pytest.mark.parametrize(
+    "call",
+    [
+        "lower(upper(value))",
+        "regexp_extract(value, '(.*)', 1)",
+        "regexp_replace(regexp_replace(value, 'y', ''), '(?<=y)z', '')",
+        "split(value, ';')[0]",
+        "split_part(value, ';', 1)",
+        "translate(value, 'y', 'z')",
+        "format_string('%s', value)",
+        "map_keys(str_to_map(value, ';', '='))[0]",
+        "url_decode(value)",
+    ],
+)
+def test_functions_of_javas_strings_give_what_python_collects(spark, call):
+    data = b"m\xfcller \xe9\xa0: \xf0\x9f\x98x \xe0\x80"
+    table = spark.createDataFrame([(data,)], "data binary").selectExpr("string(data) value")
+    assert bytes_in(table.selectExpr(f"{call} result")) == [data.decode(errors="replace").encode()]
+
+
+@pytest.mark.parametrize("use_arrow", [False, True])
+def test_udfs_get_replacement_characters(log, use_arrow):
+    text_of = F.udf(ascii, useArrow=use_arrow)
+    found = log.select(text_of("value"), text_of(F.array("value")), text_of(F.struct("value"))).first()
+    assert all("M\\ufffdller" in text for text in found), found
+
+
 @pytest.mark.parametrize("format", ["parquet", "orc", "avro"])
 def test_files_with_types_keep_the_bytes(spark, log, scratch, format):
     log.select("value", F.array("value")).toDF("value", "list").write.save(f"file:{scratch}/{format}", format)

@@ -1,7 +1,8 @@
-"""Gives a UDF without Arrow the values that Spark does, which are those of `collect`.
+"""Gives a UDF the values that Spark does, which are those of `collect`.
 
-Sail would attach the session's zone to a timestamp, give a bytearray for bytes and a row of nulls for a null struct, and
-fail on a date within a struct. So an argument with any of these is converted here, and passes through Sail as a pickle.
+Without Arrow, Sail would attach the session's zone to a timestamp, give a bytearray for bytes and a row of nulls for a null
+struct, and fail on a date within a struct. So an argument with any of these is converted here, and passes through Sail as
+a pickle.
 """
 
 from __future__ import annotations
@@ -17,9 +18,24 @@ from pyspark.sql import types as T
 from pyspark.util import PythonEvalType
 
 from tusk._pickling import dumps
+from tusk._tables.formats import invalid_bytes
+from tusk._tables.functions.string_bytes import with_replacements
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan.expressions import Expr, PythonCall
 from tusk._tables.python_functions import arrow_function
+
+
+def _replaced(values: pa.Array) -> pa.Array:
+    return invalid_bytes.in_array(values, invalid_bytes.replaced)
+
+
+def with_valid_strings(arg: Expr) -> Expr:
+    """Has U+FFFD in place of invalid bytes, at any depth."""
+    if not isinstance(arg.type, D.NESTED):
+        return with_replacements(arg)
+    if not D.contains(arg.type, T.StringType):
+        return arg
+    return PythonCall(arrow_function(_replaced, arg.type), [arg], arg.type, arg.nullable)
 
 
 def _pickles(kind: T.DataType, values: pa.Array) -> pa.Array:

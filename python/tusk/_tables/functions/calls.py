@@ -168,8 +168,8 @@ def build(use: Call) -> Expr:
     use.written = list(use.args)
     try:
         use.args = [_conformed(use, at, parameters[min(at, len(parameters) - 1)]) for at in range(len(use.args))]
-        if string_bytes.looks_for_replacements(use):
-            use.args[0] = string_bytes.with_replacements(use.args[0])
+        if string_bytes.sees_replacements(use):
+            use.args = [string_bytes.with_replacements(arg) for arg in use.args]
         return definition.build(use)
     except AnalysisException:
         if old_views.is_being_planned() and (found := old_views.answer(use)):

@@ -14,7 +14,6 @@ from tusk._tables.plan import data_types as D
 from tusk._tables.plan import expressions as E
 from tusk._tables.plan.expressions import Expr, call, case, literal, sail_cast, test
 
-_ESCAPES = literal("[\U000dfe10-\U000dffdf]")
 _TAIL = "[89AB]."
 # The hex digits of a valid character that is no escape.
 _CHARACTER = "|".join(
@@ -27,8 +26,35 @@ _CHARACTER = "|".join(
     ]
 )
 _MENTIONS_REPLACEMENT = re.compile("\ufffd|(?i:fffd)")
-_WITH_PATTERN = "rlike regexp regexp_like regexp_replace regexp_extract regexp_extract_all regexp_count".split()
-_WITH_PATTERN += "regexp_substr regexp_instr split translate".split()
+_MATCHING = frozenset("rlike regexp regexp_like regexp_count regexp_instr".split())
+# Spark computes these on Java's strings, so their results have U+FFFD in place of invalid bytes.
+_ON_JAVA_STRINGS = frozenset(
+    """ascii format_string from_csv from_json get_json_object initcap lcase lower mask parse_url printf quote
+    regexp_extract regexp_extract_all regexp_replace regexp_substr split split_part str_to_map translate try_parse_url
+    try_url_decode ucase upper url_decode url_encode""".split()
+)
+
+
+def _escapes(first: int, last: int) -> str:
+    """Returns a pattern for the escape of any byte in this range."""
+    low, high = (invalid_bytes.escaped(bytes([byte])).decode() for byte in (first, last))
+    return f"[{low}-{high}]"
+
+
+def _invalid_sequence() -> str:
+    """Returns a pattern for what Java replaces by one U+FFFD: a character that lacks its end, or any single byte."""
+    tail = _escapes(0x80, 0xBF)
+    beginnings = [
+        _escapes(0xE0, 0xE0) + _escapes(0xA0, 0xBF),
+        _escapes(0xE1, 0xEF) + tail,
+        _escapes(0xF0, 0xF0) + _escapes(0x90, 0xBF) + f"{tail}?",
+        _escapes(0xF1, 0xF3) + f"{tail}{tail}?",
+        _escapes(0xF4, 0xF4) + _escapes(0x80, 0x8F) + f"{tail}?",
+    ]
+    return "|".join([*beginnings, _escapes(0x80, 0xFF)])
+
+
+_INVALID_SEQUENCE = _invalid_sequence()
 
 
 def _replace(text: Expr, pattern: str, replacement: str) -> Expr:
@@ -38,7 +64,7 @@ def _replace(text: Expr, pattern: str, replacement: str) -> Expr:
 def _if_without_escapes(text: Expr, usual: Expr, other: Expr) -> Expr:
     """A pattern costs several times as much as the test for ASCII, so it is tried second."""
     is_ascii = test("==", call("octet_length", D.INT, text), call("length", D.INT, text))
-    return case(is_ascii, usual, test("not", test("rlike", text, _ESCAPES)), usual, other)
+    return case(is_ascii, usual, test("not", test("rlike", text, literal(_escapes(0x80, 0xFF)))), usual, other)
 
 
 def _restored(text: Expr) -> Expr:
@@ -71,14 +97,26 @@ def string_of(data: Expr) -> Expr:
     return found.but(nullable=data.nullable)
 
 
-def with_replacements(text: Expr) -> Expr:
-    """Has U+FFFD in place of invalid bytes."""
-    if _is_plain(text):
-        return text
-    replaced = call("make_valid_utf8", D.STRING, _restored(text))
-    return _if_without_escapes(text, text, replaced).but(nullable=text.nullable)
+def _has_replacements(text: Expr) -> bool:
+    """Whether it is the result of `with_replacements`, or of a function whose arguments went through that."""
+    return E.is_call(text, *_ON_JAVA_STRINGS) and _has_replacements(text.args[0]) or _is_replacing(text)
 
 
-def looks_for_replacements(c: Call) -> bool:
-    """Spark's patterns see U+FFFD in place of invalid bytes, and programs use that to find or remove them."""
-    return c.name in _WITH_PATTERN and bool(_MENTIONS_REPLACEMENT.search(known_value(c.args[1]) or ""))
+def _is_replacing(text: Expr) -> bool:
+    return E.is_call(text, "regexp_replace") and known_value(text.args[1]) == _INVALID_SEQUENCE
+
+
+def with_replacements(value: Expr) -> Expr:
+    """Has U+FFFD in place of a string's invalid bytes. Other types stay as they are."""
+    if value.type != D.STRING or _has_replacements(value):
+        return value
+    if isinstance(value, E.Literal):
+        return value if _is_plain(value) else literal(invalid_bytes.replaced_text(value.value), label=value.label)
+    return _replace(value, _INVALID_SEQUENCE, "\ufffd").but(label=value.label)
+
+
+def sees_replacements(c: Call) -> bool:
+    """Whether the function's result depends on the U+FFFD that Spark's sees in place of invalid bytes."""
+    if c.name in _MATCHING:
+        return bool(_MENTIONS_REPLACEMENT.search(known_value(c.args[1]) or ""))
+    return c.name in _ON_JAVA_STRINGS

@@ -15,7 +15,7 @@ from tusk._tables.formats import java_regex, kernels
 from tusk._tables.formats.columns import completed, patched
 from tusk._tables.functions import labels, old_views
 from tusk._tables.functions.registry import Build, Call, Nullable, define, known_value, passed_on, template
-from tusk._tables.functions.string_bytes import on_bytes, with_replacements
+from tusk._tables.functions.string_bytes import on_bytes
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan import expressions as E
 from tusk._tables.plan.expressions import Expr, case, literal, sail_cast, test
@@ -47,16 +47,8 @@ passed_on("split_part", "string, string, int", nullable=Nullable.ALWAYS)
 template("left", "string|binary, int", "substring($0, 1, $1)", nullable=Nullable.WITH_ARGUMENTS)
 template("right", "string, int", "if($1 <= 0, left($0, 0), substring($0, -$1))", nullable=Nullable.ALWAYS)
 template("char chr", "bigint", "if($0 < 0, '', sail_chr($0 & 255))", nullable=Nullable.WITH_ARGUMENTS)
-
-
-@define("ascii", "string")
-def _ascii(c: Call) -> Expr:
-    return sail_cast(c.sail(c.name, with_replacements(c.args[0])), D.INT)
-
-
-@define("url_encode", "string", nullable=Nullable.ALWAYS)
-def _url_encode(c: Call) -> Expr:
-    return c.sail(c.name, with_replacements(c.args[0]))
+passed_on("ascii", "string", D.INT)
+passed_on("url_encode", "string", nullable=Nullable.ALWAYS)
 
 
 def _is_on_bytes(c: Call) -> bool:
