@@ -40,6 +40,13 @@ class HiveTest(unittest.TestCase):
         self.assertEqual("\n".join(printed), "\n".join(expected))
         self.assertEqual(done.returncode, 1)
 
+    def test_dfs_deletes_no_local_file_unless_local_files_are_asked_for(self):
+        Path("input").touch()
+        done = subprocess.run(["tusk", "hive", "-e", "dfs -rm input"], text=True, capture_output=True)
+        self.assertIn("no cluster is configured", done.stderr)
+        subprocess.run(["tusk", "hive", *LOCAL, "-e", "dfs -rm input"], check=True)
+        self.assertFalse(Path("input").exists())
+
     def test_hive_and_sql_share_a_catalog_and_a_view_keeps_its_dialect(self):
         def run(command: str, script: str) -> subprocess.CompletedProcess:
             words = ["tusk", command, "-S", *LOCAL, "-Dspark.sql.warehouse.dir=shared", "-e", script]

@@ -14,6 +14,7 @@ import time
 
 from tusk._commands.hive_script import commands
 from tusk._commands.sql import read_script
+from tusk._driver import default_file_system
 from tusk._fs import file_systems
 from tusk._installation import home
 from tusk._tables.catalog.clauses import redacted
@@ -138,7 +139,10 @@ class Shell:
         self._report(f"Time taken: {time.monotonic() - began:.3f} seconds{fetched}")
 
     def _dfs(self, arguments: str) -> None:
-        file_system = ["-fs", self._session.context._default_file_system(self._session.conf) or "file:///"]
+        context = self._session.context
+        # Where nothing names a file system, the command refuses to destroy local files.
+        is_named = default_file_system.is_named(context._conf, context._hadoop, self._session.conf)
+        file_system = ["-fs", context._default_file_system(self._session.conf) or "file:///"] if is_named else []
         _call([os.path.join(home(), "bin/tusk"), "dfs", *file_system, *shlex.split(arguments)], "dfs")
 
     def _source(self, path: str) -> None:

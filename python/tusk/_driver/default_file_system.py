@@ -36,6 +36,12 @@ def changed(conf: SparkConf, hadoop: HadoopConfiguration, session_conf: SparkCon
     return None if value is None else _system_of(value)
 
 
+def is_named(conf: SparkConf, hadoop: HadoopConfiguration, session_conf: SparkConf) -> bool:
+    """Whether paths are in a DFS, or the program has asked for local files."""
+    has_key = any(map(conf.contains, _KEYS)) or changed(conf, hadoop, session_conf) is not None
+    return has_key or bool(at_start(conf, hadoop))
+
+
 def has_scheme(path: str) -> bool:
     return bool(re.match(r"[a-zA-Z][\w+.-]*:/", path))
 
