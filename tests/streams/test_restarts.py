@@ -163,6 +163,10 @@ class ChangedQueryTest(RestartCase):
             (events.agg(F.sum("a")), events.withColumn("a", F.col("a") * 100).agg(F.sum("a"))),
             (events.selectExpr("a % 2 k").dropDuplicates(), events.selectExpr("a % 3 k").dropDuplicates()),
             (events.fillna(0).agg(F.sum("a")), events.fillna(1).agg(F.sum("a"))),
+            [
+                events.selectExpr(f"a * {factor} a").mapInPandas(lambda rows: rows, "a int").agg(F.sum("a"))
+                for factor in (1, 100)
+            ],
             (events.dropDuplicates(["a"]), events.dropDuplicates(["b"])),
             [events.groupBy(F.window("time", length)).count() for length in ("1 minute", "1 hour")],
         ]
@@ -173,6 +177,19 @@ class ChangedQueryTest(RestartCase):
                 self.run_batch(new)
         self.configure("stateStore.stateSchemaCheck", False)
         self.run_batch(new)
+
+    def test_another_time_zone_is_refused_if_the_query_depends_on_it(self):
+        key = "spark.sql.session.timeZone"
+        self.addCleanup(spark.conf.set, key, spark.conf.get(key))
+        spark.conf.set(key, "Asia/Tokyo")
+        self.run_batch(self.events.groupBy(F.to_date("time")).count())
+        spark.conf.set(key, "America/Lima")
+        with self.fails("has times of Asia/Tokyo where this query has those of America/Lima"):
+            self.run_batch(self.events.groupBy(F.to_date("time")).count())
+        self.checkpoint += "2"
+        for zone in ("Asia/Tokyo", "America/Lima"):
+            spark.conf.set(key, zone)
+            self.run_batch(self.events.groupBy(F.window("time", "1 day")).count())
 
     def test_sum_and_try_sum_of_a_wide_decimal_have_a_column_each_as_in_released_checkpoints(self):
         wide = F.col("a").cast("decimal(38, 18)")

@@ -37,7 +37,7 @@ from tusk._tables.plan import nodes
 from tusk._tables.plan.data_types import TIMESTAMP, arrow_type
 from tusk._tables.plan.expressions import Column, Expr, column_for, literal, numbers
 from tusk._tables.plan.nodes import Node
-from tusk._tables.planned_settings import depends_on_zone, with_own_settings
+from tusk._tables.planned_settings import with_own_settings
 from tusk._tables.python_functions import WORKER_VARIABLE
 from tusk._tables.sail import failures
 from tusk._tables.sail.embedded import Setup
@@ -309,7 +309,7 @@ class Executor:
     def _conformed(self, batches: Any, root: Node, columns: Sequence[Expr]) -> Generator[pa.RecordBatch, None, None]:
         @functools.cache
         def used_zone() -> datetime.tzinfo | None:
-            return self._session.settings.zone if depends_on_zone(root, columns) else None
+            return self._session.settings.zone if nodes.zones_of(root, columns) else None
 
         kinds = [arrow_type(column.type) for column in columns]
         names = [f"r{at}" for at in range(len(columns))]

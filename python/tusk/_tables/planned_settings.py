@@ -33,11 +33,6 @@ def with_own_settings(
     return plan, {**current, **splitter.chosen}
 
 
-def depends_on_zone(root: Node, columns: Sequence[Expr]) -> bool:
-    exprs = [*columns, *(expr for node in nodes.all_nodes(root) for expr in node.uses)]
-    return any(part.zone for expr in exprs for part in expr.parts(Expr))
-
-
 def _computed(node: Node, needed: Needed) -> list[Expr]:
     """Returns the expressions that the node evaluates or passes to a function, in order to give the needed columns."""
     if isinstance(node, nodes.Python):

@@ -445,7 +445,9 @@ class RelationPlanner:
         message.CopyFrom(function)
         del message.arguments[:]
         message = udt_functions.converting(message, [frame.schema], schema)
-        outputs = [new_column(field.dataType, True, field.name) for field in schema]
+        # The function may pass a column on, so a changed formula of the input must show in that of the output.
+        formula_of = {field.name: field.column.formula for field in frame.fields}
+        outputs = [new_column(field.dataType, True, field.name, formula_of.get(field.name, "")) for field in schema]
         layout = frame.node.layout
         has_large_input = not self._session.is_small(frame.node)
         if over == "partitions":

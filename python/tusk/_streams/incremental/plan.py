@@ -20,7 +20,7 @@ from tusk._streams.incremental.stateful import Stateful
 from tusk._streams.interfaces import Batch, Stream
 from tusk._streams.progress import time_text
 from tusk._tables.analysis.frames import Frame
-from tusk._tables.plan.nodes import Source
+from tusk._tables.plan.nodes import Source, zones_of
 from tusk._tables.session import Session
 
 _POLICY_KEY = "spark.sql.streaming.multipleWatermarkPolicy"
@@ -57,6 +57,7 @@ class IncrementalPlan:
         if policy not in _POLICIES:
             raise error("IllegalArgumentException", "", f"{_POLICY_KEY} is {policy}: choose min or max.")
         needed = [*frame.columns, *frame.node.layout.columns()]
+        self._zones = sorted(zones_of(frame.node, frame.columns))
         self._root = Planner(session.resolver, output_mode).plan(frame.node, needed)
         operators = list(self._root.walk())
         self._stateful = [each for each in operators if isinstance(each, Stateful)]
@@ -80,6 +81,7 @@ class IncrementalPlan:
         if committed and is_true(self._session.settings.get(state_inputs.CHECK_KEY, "true")):
             for record, operator in zip(committed, self._stateful):
                 state_inputs.check(record, operator)
+                state_inputs.check_zones(record, self._zones)
         for at, operator in enumerate(self._stateful):
             operator.store = StateStore(f"{folder}/{at}", committed[at]["file"] if committed else None)
             self._stores.callback(operator.store.close)
@@ -105,6 +107,7 @@ class IncrementalPlan:
             {
                 "schema": operator.schema,
                 "formulas": operator.formulas,
+                "zones": self._zones,
                 "file": operator.commit(batch.id),
             }
             for operator in self._stateful

@@ -43,3 +43,10 @@ def check(record: Mapping[str, Any], operator: Stateful) -> None:
     for old, new in itertools.zip_longest(record["formulas"], operator.formulas, fillvalue="nothing"):
         if old != new:
             raise _changed(old, new)
+
+
+def check_zones(record: Mapping[str, Any], zones: Sequence[str]) -> None:
+    """In another time zone, the same instant would be counted under another day."""
+    stored = record.get("zones")
+    if stored and zones and stored != zones:
+        raise _changed(f"times of {' and '.join(stored)}", f"those of {' and '.join(zones)}")

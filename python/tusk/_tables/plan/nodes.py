@@ -344,3 +344,9 @@ def reads_clock(root: Node) -> bool:
 
 def contains(root: Node, kind: type[Node]) -> bool:
     return any(isinstance(node, kind) for node in all_nodes(root))
+
+
+def zones_of(root: Node, columns: Sequence[Expr]) -> set[str]:
+    """Returns the time zones on which the plan's values depend."""
+    exprs = [*columns, *(expr for node in all_nodes(root) for expr in node.uses)]
+    return {part.zone for expr in exprs for part in expr.parts(Expr) if part.zone}
