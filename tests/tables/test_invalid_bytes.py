@@ -85,9 +85,20 @@ def test_functions_of_javas_strings_give_what_python_collects(spark, call):
     assert bytes_in(table.selectExpr(f"{call} result")) == [data.decode(errors="replace").encode()]
 
 
-@pytest.mark.parametrize("use_arrow", [False, True])
-def test_udfs_get_replacement_characters(log, use_arrow):
-    text_of = F.udf(ascii, useArrow=use_arrow)
+def test_udfs_with_arrow_pass_the_bytes_on(log):
+    for same in F.udf(lambda line: line, useArrow=True), F.pandas_udf(lambda lines: lines, "string"):
+        assert bytes_in(log.select(same("value").alias("line"))) == LINES
+
+
+def test_invalid_bytes_in_a_url_are_decoded_to_replacement_characters(spark):
+    urls = ["caf%E9", "%c3%a9%e9%A0+%F0%9F%98%80%F0%9F%98x%80%2B", "%E9%zz"]
+    decoded = spark.createDataFrame(zip(urls), "url string").selectExpr("try_url_decode(url)").collect()
+    assert [text for (text,) in decoded] == ["caf\ufffd", "é\ufffd 😀\ufffdx\ufffd+", None]
+    assert spark.sql("SELECT url_decode('caf%E9')").first()[0] == "caf\ufffd"
+
+
+def test_udfs_without_arrow_get_replacement_characters(log):
+    text_of = F.udf(ascii, useArrow=False)
     found = log.select(text_of("value"), text_of(F.array("value")), text_of(F.struct("value"))).first()
     assert all("M\\ufffdller" in text for text in found), found
 

@@ -1,8 +1,8 @@
-"""Gives a UDF the values that Spark does, which are those of `collect`.
+"""Gives a UDF without Arrow the values that Spark does, which are those of `collect`.
 
-Without Arrow, Sail would attach the session's zone to a timestamp, give a bytearray for bytes and a row of nulls for a null
-struct, and fail on a date within a struct. So an argument with any of these is converted here, and passes through Sail as
-a pickle.
+Sail would attach the session's zone to a timestamp, give a bytearray for bytes and a row of nulls for a null struct, and
+fail on a date within a struct. So an argument with any of these is converted here, and passes through Sail as a pickle.
+Strings get U+FFFD in place of invalid bytes.
 """
 
 from __future__ import annotations
@@ -18,29 +18,18 @@ from pyspark.sql import types as T
 from pyspark.util import PythonEvalType
 
 from tusk._pickling import dumps
-from tusk._tables.formats import invalid_bytes
 from tusk._tables.functions.string_bytes import with_replacements
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan.expressions import Expr, PythonCall
 from tusk._tables.python_functions import arrow_function
 
 
-def _replaced(values: pa.Array) -> pa.Array:
-    return invalid_bytes.in_array(values, invalid_bytes.replaced)
-
-
-def with_valid_strings(arg: Expr) -> Expr:
-    """Has U+FFFD in place of invalid bytes, at any depth."""
-    if not isinstance(arg.type, D.NESTED):
-        return with_replacements(arg)
-    if not D.contains(arg.type, T.StringType):
-        return arg
-    return PythonCall(arrow_function(_replaced, arg.type), [arg], arg.type, arg.nullable)
-
-
 def _pickles(kind: T.DataType, values: pa.Array) -> pa.Array:
-    from tusk._tables.python_rows import rows_of  # Its imports would delay each session's first query.
+    # These imports would delay each session's first query.
+    from tusk._tables.formats import invalid_bytes
+    from tusk._tables.python_rows import rows_of
 
+    values = invalid_bytes.in_array(values, invalid_bytes.replaced)
     rows = rows_of(pa.record_batch([values], ["value"]), T.StructType([T.StructField("value", kind)]))
     return pa.array([pickle.dumps(value) for (value,) in rows], pa.binary())
 
@@ -68,10 +57,18 @@ class _WrappedCommand(NamedTuple):
         return _load, tuple(self)
 
 
+def _needs_conversion(kind: T.DataType) -> bool:
+    has_inner_strings = isinstance(kind, D.NESTED) and D.contains(kind, T.StringType)
+    return has_inner_strings or D.contains(kind, (T.TimestampType, T.BinaryType, T.StructType))
+
+
 def with_sparks_values(message: Any, args: list[Expr]) -> tuple[Any, list[Expr]]:
     """Takes a program's function as a message, and its arguments. Returns those to send to Sail."""
-    are_pickled = [D.contains(arg.type, (T.TimestampType, T.BinaryType, T.StructType)) for arg in args]
-    if message.python_udf.eval_type != PythonEvalType.SQL_BATCHED_UDF or not any(are_pickled):
+    if message.python_udf.eval_type != PythonEvalType.SQL_BATCHED_UDF:
+        return message, args
+    args = [with_replacements(arg) for arg in args]
+    are_pickled = [_needs_conversion(arg.type) for arg in args]
+    if not any(are_pickled):
         return message, args
     message = copy.deepcopy(message)
     message.python_udf.command = dumps(_WrappedCommand(message.python_udf.command, are_pickled))

@@ -359,7 +359,6 @@ class Resolver:
             own = call(udt_functions.on_stored_values(message, kind), args, kind, nullable)
             return own.but(label=f"UDF({', '.join(texts)})", formula=formula)
         message = udt_functions.converting(message, [arg.type for arg in args], kind)
-        args = [udf_arguments.with_valid_strings(arg) for arg in args]
         message, args = udf_arguments.with_sparks_values(message, args)
         for at, keyword in enumerate(keywords, len(args) - len(keywords)):
             texts[at] = f"{keyword} => {texts[at]}"

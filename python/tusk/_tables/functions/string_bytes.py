@@ -25,6 +25,12 @@ _CHARACTER = "|".join(
         f"F39F(?:(?:[89A].|B[0-7]){_TAIL}|B[89A-F][8AB].)",
     ]
 )
+# In a URL: a character beyond ASCII; and one that lacks its end, or any other byte beyond ASCII.
+_URL_TAIL = "%[89AB][0-9A-F]"
+_URL_START_OF_3 = f"(?:%E0%[AB][0-9A-F]|%E[1-9A-F]{_URL_TAIL})"
+_URL_START_OF_4 = f"(?:%F0%[9AB][0-9A-F]|%F[1-3]{_URL_TAIL}|%F4%8[0-9A-F])"
+_URL_CHARACTER = f"(?:%C[2-9A-F]|%D[0-9A-F]|{_URL_START_OF_3}|{_URL_START_OF_4}{_URL_TAIL}){_URL_TAIL}"
+_URL_INVALID = f"{_URL_START_OF_3}|{_URL_START_OF_4}(?:{_URL_TAIL})?|%[89A-F][0-9A-F]"
 _MENTIONS_REPLACEMENT = re.compile("\ufffd|(?i:fffd)")
 _MATCHING = frozenset("rlike regexp regexp_like regexp_count regexp_instr".split())
 # Spark computes these on Java's strings, so their results have U+FFFD in place of invalid bytes.
@@ -113,6 +119,13 @@ def with_replacements(value: Expr) -> Expr:
     if isinstance(value, E.Literal):
         return value if _is_plain(value) else literal(invalid_bytes.replaced_text(value.value), label=value.label)
     return _replace(value, _INVALID_SEQUENCE, "\ufffd").but(label=value.label)
+
+
+def with_valid_percent_escapes(url: Expr) -> Expr:
+    """Takes the result of `with_replacements`, and puts U+FFFD in place of the escapes, such as %E9, that are no UTF-8."""
+    mark = invalid_bytes.escaped(b"\xff").decode()
+    marked = _replace(url, f"(?i)({_URL_CHARACTER})|{_URL_INVALID}", f"${{1}}{mark}")
+    return _replace(_replace(marked, f"(?i)({_URL_CHARACTER}){mark}", "${1}"), mark, "\ufffd")
 
 
 def sees_replacements(c: Call) -> bool:

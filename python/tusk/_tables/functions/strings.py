@@ -15,7 +15,7 @@ from tusk._tables.formats import java_regex, kernels
 from tusk._tables.formats.columns import completed, patched
 from tusk._tables.functions import labels, old_views
 from tusk._tables.functions.registry import Build, Call, Nullable, define, known_value, passed_on, template
-from tusk._tables.functions.string_bytes import on_bytes
+from tusk._tables.functions.string_bytes import on_bytes, with_valid_percent_escapes
 from tusk._tables.plan import data_types as D
 from tusk._tables.plan import expressions as E
 from tusk._tables.plan.expressions import Expr, case, literal, sail_cast, test
@@ -35,7 +35,7 @@ _LATIN_1 = literal("ISO-8859-1")
 passed_on("lcase lower ucase upper soundex", "string")
 passed_on("length len char_length character_length", "string|binary", D.INT)
 define("bit_length octet_length", "string|binary")(on_bytes)
-passed_on("quote url_decode try_url_decode luhn_check", "string", nullable=Nullable.ALWAYS)
+passed_on("quote luhn_check", "string", nullable=Nullable.ALWAYS)
 passed_on("find_in_set", "string, string")
 passed_on("levenshtein", "string, string, int?", D.INT)
 passed_on("repeat", "string, int")
@@ -49,6 +49,13 @@ template("right", "string, int", "if($1 <= 0, left($0, 0), substring($0, -$1))",
 template("char chr", "bigint", "if($0 < 0, '', sail_chr($0 & 255))", nullable=Nullable.WITH_ARGUMENTS)
 passed_on("ascii", "string", D.INT)
 passed_on("url_encode", "string", nullable=Nullable.ALWAYS)
+
+
+@define("url_decode try_url_decode", "string", nullable=Nullable.ALWAYS)
+def _url_decode(c: Call) -> Expr:
+    """Sail rejects bytes that are no UTF-8, so only then are they replaced."""
+    (url,) = c.args
+    return c.sail("coalesce", c.sail("try_url_decode", url), c.sail(c.name, with_valid_percent_escapes(url)))
 
 
 def _is_on_bytes(c: Call) -> bool:
