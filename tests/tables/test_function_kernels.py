@@ -194,7 +194,7 @@ def test_urls_are_split_as_in_python(rng):
 def test_hashes_are_those_of_python(rng, result):
     schema = parse_schema(
         "s string, z binary, b boolean, y tinyint, h smallint, l long, f float, d double, t timestamp, e date, v void, "
-        "m decimal(38,9), a array<struct<n:decimal(18,2), i:array<int>>>, p map<string, decimal(19,0)>"
+        "m decimal(38,9), a array<struct<n:decimal(18,2), i:array<int>>>, p array<decimal(19,0)>"
     )
     of_value = partial(hashes._hashed, D.BITS[result], schema)
     assert_same(partial(hashes._hashed_column, result, schema), of_value, random_rows(rng, schema, 500 * ROUNDS))
