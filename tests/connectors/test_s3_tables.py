@@ -140,8 +140,9 @@ class Tables(InFolder):
     def test_an_older_frame_keeps_its_rows_when_its_folder_is_overwritten_from_itself(self):
         numbers(4).write.parquet(self.root, partitionBy="k")
         table = spark.read.parquet(self.root)
-        for _ in range(2):
-            table.where("id > 1").write.parquet(self.root, "overwrite", "k")
+        table.where("id > 1").write.parquet(self.root, "overwrite", "k")
+        with self.assertRaisesRegex(Exception, "would lose what has been written since"):
+            table.write.parquet(self.root, "overwrite", "k")
         self.assertEqual(rows(spark.read.parquet(self.root)), [(2, 0), (3, 1)])
         self.assertEqual(rows(table), rows(numbers(4)))
         del table

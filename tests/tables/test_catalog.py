@@ -59,7 +59,7 @@ class CatalogTest(unittest.TestCase):
             self.overwriting("SELECT 1 n, 2 p").saveAsTable("own", **options)
             writer = self.spark.table("own").withColumnRenamed("n", name).write.mode("overwrite")
             writer.saveAsTable("own")
-            writer.saveAsTable("own")
+            self.assertRaisesRegex(Exception, "Read the folder or table again", writer.saveAsTable, "own")
             self.assertEqual(self.rows("TABLE own"), [(1, 2)])
         older = self.spark.table("own")
         self.overwriting("SELECT 'other' s").saveAsTable("own")
@@ -70,7 +70,7 @@ class CatalogTest(unittest.TestCase):
         self.overwriting("SELECT 1 n").parquet("own")
         writer = self.spark.read.parquet("own").toDF("renamed").cache().write.mode("overwrite")
         writer.parquet("own")
-        writer.parquet("own")
+        self.assertRaisesRegex(Exception, "Read the folder or table again", writer.parquet, "own")
         self.assertEqual(self.rows("TABLE parquet.own"), [(1,)])
 
     def test_a_dynamic_overwrite_below_a_named_year_keeps_its_other_months(self):

@@ -208,8 +208,10 @@ def test_names_and_kept_rows_are_written_after_an_overwrite(spark, tmp_path, nam
     spark.sql(f"CREATE TABLE {name} PARTITIONED BY (k) AS SELECT id, 1 k FROM range(2)")
     spark.sql(f"CACHE TABLE v{name} AS TABLE {name}")
     saved = spark.table(name).checkpoint()
-    for _ in range(2):
+    for before in ([0, 1], [1, 2]):
         spark.sql(f"INSERT OVERWRITE {name} SELECT id + 1, k FROM v{name}")
+        assert ids(spark.table(f"v{name}")) == before
+        spark.sql(f"REFRESH TABLE v{name}")
     assert spark.catalog.isCached(f"v{name}") and ids(spark.table(name)) == [2, 3]
     saved.write.partitionBy("k").json(f"{tmp_path.as_uri()}/out")
     cached = spark.read.json(f"{tmp_path.as_uri()}/out").cache()
@@ -237,6 +239,18 @@ def test_kept_rows_do_not_replace_newer_ones_unless_they_are_a_checkpoint(spark,
     assert ids(spark.read.parquet(path)) == [0, 1, 10]
     cached.localCheckpoint().write.parquet(path, "overwrite")
     assert ids(spark.read.parquet(path)) == [0, 1]
+
+
+@pytest.mark.parametrize("through_rdd", [False, True])
+def test_an_overwrite_from_itself_does_not_lose_what_was_appended_after_the_read(spark, tmp_path, through_rdd):
+    path = (tmp_path / "out").as_uri()
+    spark.range(2).write.parquet(path)
+    frame = spark.read.parquet(path)
+    rows = frame.rdd.map(tuple).toDF(frame.schema) if through_rdd else frame
+    spark.range(10, 11).write.parquet(path, "append")
+    with pytest.raises(Exception, match="would lose what has been written since"):
+        rows.write.parquet(path, "overwrite")
+    assert ids(spark.read.parquet(path)) == [0, 1, 10]
 
 
 def test_an_old_view_does_not_replace_what_its_table_has_gained(spark, name):

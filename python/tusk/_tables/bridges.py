@@ -56,6 +56,7 @@ class _RddFiles(Files):
         super().__init__(session, format, uris, options, schema)
         ancestors = [node for node, _, _ in rdd._node().ancestry()]
         kept_files.note_origins(self, frozenset().union(*map(kept_files.origins_of, ancestors)))
+        kept_files.note_inputs(self, frozenset().union(*map(kept_files.inputs_of, ancestors)))
 
     def _store(self, folder: str) -> None:
         raise NotImplementedError
@@ -275,6 +276,7 @@ def rdd_of(session: Host, frame: Frame) -> RDD:
         node = context.parallelize(copy.groups, len(copy.groups)).flatMap(read)._node()
         node._needed.append(copy)
         kept_files.note_origins(node, kept_files.origins_in(frame.node))
+        kept_files.note_inputs(node, kept_files.inputs_in(frame.node))
         return node
 
     return RDD(context, make_node)

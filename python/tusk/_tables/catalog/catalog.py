@@ -369,8 +369,11 @@ class Catalog:
 
     def _is_outdated(self, view: View, frame: Frame) -> bool:
         """As in Spark, a view of a path sees the files that are there now, unless it or one around it is cached."""
-        if (view.is_table or view.paths) and _keeps_old_rows(frame):
-            return True
+        if _keeps_old_rows(frame):
+            if not view.is_stored and not view.is_table and self.session.caches.level(frame):
+                return False  # Like a cached DataFrame, it keeps its rows through an overwrite from itself.
+            if view.is_table or view.paths:
+                return True
         is_cached = any(each.frame and self.session.caches.level(each.frame) for each in self._open_views)
         if not is_cached and any(source.has_other_files() for source in view.paths):
             return True

@@ -19,14 +19,14 @@ from tusk._fs import deletions, overlap, staging
 from tusk._fs import file_systems as fs
 from tusk._fs.commits import Change
 from tusk._tables.files.host import Host
-from tusk._tables.files.listing import is_hidden
-from tusk._tables.files.scans import Files, files_in
+from tusk._tables.files.scans import Files
 from tusk._tables.plan import nodes
 from tusk.errors import SparkException
 
 _lock = threading.Lock()
 _readers: weakref.WeakSet[Files] = weakref.WeakSet()  # Of all sessions.
 _origins: weakref.WeakKeyDictionary[object, frozenset[str]] = weakref.WeakKeyDictionary()
+_inputs: weakref.WeakKeyDictionary[object, frozenset[Files]] = weakref.WeakKeyDictionary()
 
 
 def add_reader(source: Files) -> None:
@@ -50,6 +50,21 @@ def note_origins(copy: object, origins: frozenset[str]) -> None:
     _origins[copy] = origins
 
 
+def inputs_in(root: nodes.Node) -> frozenset[Files]:
+    """Returns the sources that a plan reads, also by way of RDDs. Unlike an origin, a source does not outlast a checkpoint."""
+    sources = [node.source for node in nodes.all_nodes(root) if isinstance(node, nodes.Scan)]
+    return frozenset(source for source in sources if isinstance(source, Files)).union(*map(inputs_of, sources))
+
+
+def inputs_of(copy: object) -> frozenset[Files]:
+    return _inputs.get(copy, frozenset())
+
+
+def note_inputs(copy: object, inputs: frozenset[Files]) -> None:
+    """Takes an RDD's node, or the source that is made of an RDD."""
+    _inputs[copy] = inputs
+
+
 def has_rows_of(root: nodes.Node, uri: str) -> bool:
     return any(f"{origin}/".startswith(f"{uri}/") for origin in origins_in(root))
 
@@ -64,7 +79,7 @@ class KeptFiles:
         self._session = session
         self._uri = uri
         self._cached = cached
-        self._inputs = files_in(root)
+        self._inputs = inputs_in(root)
         self._is_from_itself = has_rows_of(root, uri)
         self._sources: list[Files] = []
         self._wanted: dict[str, fs.Entry] = {}
@@ -72,18 +87,19 @@ class KeptFiles:
         self._folder = ""
 
     def check_inputs_are_current(self, new_files: Sequence[str]) -> None:
-        """Refuses to replace newer files with rows that were kept from before an earlier overwrite."""
-        if not any(source.is_frozen and source.overlaps(self._uri) for source in self._inputs):
-            return
+        """Refuses to delete files that were written after the new rows had been read from the same place."""
         known = {file.entry.uri for source in self._inputs for file in source.files}
+        overlapping = [source for source in self._inputs if source.overlaps(self._uri)]
+        newer = {uri for source in overlapping for uri in source.present_files()} - known
+        if not newer:
+            return
         doomed = deletions.doomed(self._uri, self._change.deletion, new_files, fs.children).files
-        visible = [name for name in doomed if not any(map(is_hidden, name.split("/")))]
-        if all(staging.below(self._uri, name) in known for name in visible):
+        if newer.isdisjoint(staging.below(self._uri, name) for name in doomed):
             return
         text = (
-            f"This DataFrame has the rows from before {fs.shown(self._uri)} was overwritten, so writing it there would "
-            "lose what has been written since. Read the folder or table again. To go back on purpose, write the "
-            "DataFrame's localCheckpoint()."
+            f"{fs.shown(self._uri)} has changed since this DataFrame read it, so the overwrite would lose what has been "
+            "written since. Read the folder or table again. To drop those rows on purpose, write the DataFrame's "
+            "localCheckpoint()."
         )
         raise analysis_error("UNSUPPORTED_OVERWRITE.PATH", text)
 
@@ -168,5 +184,6 @@ class KeptFiles:
         elif self._folder:
             with contextlib.suppress(OSError):
                 fs.delete(self._folder)
-        self._inputs = self._sources = []  # They keep this object, and must not keep each other.
+        self._sources = []  # They keep this object, and must not keep each other.
+        self._inputs = frozenset()
         self._wanted = {}

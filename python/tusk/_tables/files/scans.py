@@ -21,7 +21,7 @@ from tusk._properties import is_true
 from tusk._tables.batches import batch_of
 from tusk._tables.files import locality
 from tusk._tables.files.host import Host
-from tusk._tables.files.listing import DECLARED_COLUMNS, GLOB, File, Listing, PartitionTest, list_files, plan_splits
+from tusk._tables.files.listing import DECLARED_COLUMNS, GLOB, File, Listing, PartitionTest, find_roots, list_files, plan_splits
 from tusk._tables.files.locality import Part
 from tusk._tables.files.readers import POSITIONS_PER_PARTITION, Reader, Run, pickled_result, reading_ahead
 from tusk._tables.formats import WITH_COLUMN_NAMES, format_of, streams
@@ -228,6 +228,13 @@ class Files(Source):
 
     def _has_files_within(self, uri: str) -> bool:
         return any(f"{file.entry.uri}/".startswith(f"{uri}/") for file in self.files)
+
+    def present_files(self) -> set[str]:
+        """Returns the URIs that a new read of its paths would find."""
+        if self.is_frozen:  # Its table may have other partitions by now.
+            _, roots = find_roots(self.uris, self._options, must_exist=False)
+            return {leaf.uri for _, leaves in roots for leaf in leaves}
+        return {file.entry.uri for file in self._listed(must_exist=False).files}
 
     def has_other_files(self) -> bool:
         """Whether a new read of its paths would find other files."""
