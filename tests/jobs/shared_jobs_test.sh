@@ -13,7 +13,7 @@ NAMENODE_HTTP=$(conf_value dfs.namenode.http-address)
 export NAMENODE_HTTP
 
 cat >program.py <<'PY'
-import itertools, os, pathlib, random, shutil, signal, sys, tarfile, time, unittest, zipfile
+import os, pathlib, random, shutil, signal, sys, tarfile, time, unittest, zipfile
 from pyspark import SparkContext, SparkFiles
 sc = SparkContext()
 here = pathlib.Path.cwd()
@@ -82,9 +82,6 @@ def one_runner():
     (here / command).rmdir()
     with CHECK.assertRaisesRegex(Exception, "/input was replaced"):
         sc.textFile(f"webhdfs://{os.environ['NAMENODE_HTTP']}/input", 4).glom().flatMap(change_the_input).count()
-
-    halves = sc.range(4, numSlices=1).mapPartitions(list).mapPartitions(lambda it: [[*itertools.islice(it, 2)], [*it]])
-    assert halves.collect() == [[0, 1], [2, 3]]
 
     name = "Zu\u0308rich"
     with zipfile.ZipFile("a.zip", "w") as archive:

@@ -87,8 +87,6 @@ expect_equal "$(hdfs dfs -ls)" ""
 stop-all.sh
 hdfs --config "$TUSK_DATA_DIR/cluster/conf" namenode -format <<<Y >/dev/null 2>&1
 start-all.sh >/dev/null
-expect_failure tusk hive --master local -e 'dfs -rm in'
-expect_contains "$failure" "would be on this machine"
 
 # A broken site file is named. site_edits_test.sh has the edits that are applied.
 export HADOOP_HOME=$scratch/hadoop

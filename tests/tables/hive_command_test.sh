@@ -34,6 +34,7 @@ expect_contains "$(cat messages)" "(statement at -e:2)"
 echo "== locations in the cluster's own file system follow it to another port, and those of other clusters stay"
 old=$(conf_value fs.defaultFS)
 echo 7 | tusk dfs -put - /seven
+expect_equal "$(tusk hive -S --master local -e 'dfs -cat /seven')" 7
 tusk hive -S -e "CREATE DATABASE far LOCATION '/far'; CREATE TABLE far.t AS SELECT 5 n;
   CREATE EXTERNAL TABLE ext (n int) LOCATION '/ext'; dfs -cp /seven /ext;
   CREATE TABLE linked (n int) PARTITIONED BY (p int); ALTER TABLE linked ADD PARTITION (p=1) LOCATION '$old/ext'"

@@ -66,17 +66,6 @@ def parser() -> Parser:
     return found
 
 
-def _check_paths_are_unambiguous(context: Any) -> None:
-    """Beside an own cluster that nothing names, `dfs -rm input` would delete another folder than a Hive user expects."""
-    wants_local_files = context._conf.get("spark.hadoop.fs.defaultFS", "").startswith("file:")
-    has_hdfs = not context._hadoop.get("fs.defaultFS", "file:").startswith("file:")
-    if has_hdfs and not context._default_file_system() and not wants_local_files:
-        sys.exit(
-            "hive: with a local master and no HADOOP_CONF_DIR, paths and tables would be on this machine, not in HDFS: "
-            "use --master yarn, or confirm with --conf spark.hadoop.fs.defaultFS=file:///"
-        )
-
-
 def _sees_shared_warehouse(dfs: FileSystem) -> bool:
     try:
         return dfs.exists(_SHARED_WAREHOUSE)
@@ -106,7 +95,6 @@ def _start_session(warehouse: str | None) -> Any:
 
     system_properties.SET_BY_PROGRAM.update(system_properties.of_variables("HADOOP_OPTS", "HADOOP_CLIENT_OPTS"))
     spark = SparkSession.builder.getOrCreate()
-    _check_paths_are_unambiguous(spark.sparkContext)
     key = "spark.sql.warehouse.dir"
     if warehouse:
         spark.conf.set(key, warehouse)
