@@ -320,6 +320,10 @@ static void Additions(void) {
   EXPECT_FAILS(hdfsTuskRename(fs, "/added/two", "/added/one/a", 0), EEXIST);
   EXPECT(hdfsTuskMayWrite(fs, "/added/one") == 1);
   EXPECT_FAILS(hdfsTuskMayWrite(fs, "/added/none"), ENOENT);
+  EXPECT(hdfsTuskPrepareTrash(fs, "/added/one") == 0);
+  EXPECT(hdfsCreateDirectory(fs, "/added/staged") == 0);
+  EXPECT(hdfsTuskMoveToTrash(fs, "/added/staged", "/added/table") == 0);
+  EXPECT_FAILS(hdfsExists(fs, "/added/staged"), ENOENT);
   EXPECT_FAILS(hdfsTuskCopyAccess(fs, "/added/none", "/added/one"), ENOENT);
   EXPECT_FAILS(hdfsTuskRename(fs, "/added/none", "/added/three", 0), ENOENT);
   EXPECT(hdfsTuskRename(fs, "/added/one", "/added/two", 1) == 0);
