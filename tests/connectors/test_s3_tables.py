@@ -141,7 +141,7 @@ class Tables(InFolder):
         numbers(4).write.parquet(self.root, partitionBy="k")
         table = spark.read.parquet(self.root)
         table.where("id > 1").write.parquet(self.root, "overwrite", "k")
-        with self.assertRaisesRegex(Exception, "would lose what has been written since"):
+        with self.assertRaisesRegex(Exception, "whose rows would be lost"):
             table.write.parquet(self.root, "overwrite", "k")
         self.assertEqual(rows(spark.read.parquet(self.root)), [(2, 0), (3, 1)])
         self.assertEqual(rows(table), rows(numbers(4)))

@@ -229,16 +229,40 @@ def test_an_overwrite_that_ignores_missing_files_keeps_the_rows_of_their_success
 
 
 @pytest.mark.parametrize("pattern", ["", "/*.parquet"])
-def test_kept_rows_do_not_replace_newer_ones_unless_they_are_a_checkpoint(spark, tmp_path, pattern):
+def test_kept_rows_do_not_replace_newer_ones(spark, tmp_path, pattern):
     path = (tmp_path / "out").as_uri()
     spark.range(2).write.parquet(path)
     cached = spark.read.parquet(path + pattern).cache()
     cached.union(spark.range(10, 11)).write.parquet(path, "overwrite")
-    with pytest.raises(Exception, match="would lose what has been written since"):
-        cached.union(spark.range(11, 12)).write.parquet(path, "overwrite")
+    second = cached.union(spark.range(11, 12))
+    for rows in second, second.localCheckpoint():
+        with pytest.raises(Exception, match="whose rows would be lost"):
+            rows.write.parquet(path, "overwrite")
     assert ids(spark.read.parquet(path)) == [0, 1, 10]
-    cached.localCheckpoint().write.parquet(path, "overwrite")
-    assert ids(spark.read.parquet(path)) == [0, 1]
+
+
+@pytest.mark.parametrize("is_cached", [False, True])
+def test_each_day_of_a_backfill_is_computed_from_the_one_before(spark, name, is_cached):
+    spark.sql(f"CREATE TABLE {name} PARTITIONED BY (day) AS VALUES (100, 1), (-999, 2) t(id, day)")
+    table = spark.table(name).cache() if is_cached else spark.table(name)
+    spark.conf.set("spark.sql.sources.partitionOverwriteMode", "dynamic")
+    try:
+        for day in (1, 2, 3):
+            table.where(f"day = {day}").selectExpr("id + 1", "day + 1").write.insertInto(name, overwrite=True)
+    finally:
+        spark.conf.unset("spark.sql.sources.partitionOverwriteMode")
+    assert ids(spark.table(name)) == [100, 101, 102, 103]
+
+
+def test_an_overwrite_from_itself_deletes_no_unregistered_partition(spark, tmp_path, name):
+    spark.range(2).selectExpr("id", "id k").write.parquet(tmp_path.as_uri(), "overwrite", "k")
+    spark.sql(f"CREATE TABLE {name} (id long, k long) USING parquet PARTITIONED BY (k) LOCATION '{tmp_path.as_uri()}'")
+    overwrite = f"INSERT OVERWRITE {name} SELECT DISTINCT * FROM {name}"
+    with pytest.raises(Exception, match="k=0.*MSCK REPAIR TABLE"):
+        spark.sql(overwrite)
+    spark.sql(f"MSCK REPAIR TABLE {name}")
+    spark.sql(overwrite)
+    assert ids(spark.table(name)) == [0, 1]
 
 
 @pytest.mark.parametrize("through_rdd", [False, True])
@@ -248,7 +272,7 @@ def test_an_overwrite_from_itself_does_not_lose_what_was_appended_after_the_read
     frame = spark.read.parquet(path)
     rows = frame.rdd.map(tuple).toDF(frame.schema) if through_rdd else frame
     spark.range(10, 11).write.parquet(path, "append")
-    with pytest.raises(Exception, match="would lose what has been written since"):
+    with pytest.raises(Exception, match="whose rows would be lost"):
         rows.write.parquet(path, "overwrite")
     assert ids(spark.read.parquet(path)) == [0, 1, 10]
 
@@ -259,7 +283,7 @@ def test_an_old_view_does_not_replace_what_its_table_has_gained(spark, name):
     overwrite = f"INSERT OVERWRITE {name} SELECT * FROM v{name}"
     spark.sql(overwrite)
     spark.sql(f"INSERT INTO {name} VALUES (7)")
-    with pytest.raises(Exception, match="would lose what has been written since"):
+    with pytest.raises(Exception, match="whose rows would be lost"):
         spark.sql(overwrite)
     spark.sql(f"REFRESH TABLE v{name}")
     spark.sql(overwrite)

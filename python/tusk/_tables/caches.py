@@ -78,6 +78,7 @@ class Cache:
         places = (new_column(kind, False) for kind in (LONG, INT, STRING))
         self.size = source.size()
         kept_files.note_origins(source, kept_files.origins_in(node))
+        kept_files.note_inputs(source, frozenset(each for each in kept_files.inputs_in(node) if each.is_frozen))
         self._source = source
         self.stored = nodes.Compute(nodes.Scan(source, columns, *places), [], node.layout)
 

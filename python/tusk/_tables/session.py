@@ -220,6 +220,8 @@ class Session:
             keys, order = ([self.resolver.within(frame).resolve(tree.name(name)) for name in each] for each in names)
             frame = P.repartition(self.resolver, frame, count, keys)
             frame = P.sort(self.resolver, frame, [*map(SortKey, order)], whole=False) if order else frame
+        if change.deletion.written and kept_files.thaw_for_dynamic_overwrite(frame.node, uri):
+            self.caches.refresh(uri)
         files = writes.write(self, self.resolver, frame, format, uri, options, change, partition_by, cached_sources)
         self.caches.refresh(uri)
         return files

@@ -19,7 +19,7 @@ from tusk._fs import deletions, overlap, staging
 from tusk._fs import file_systems as fs
 from tusk._fs.commits import Change
 from tusk._tables.files.host import Host
-from tusk._tables.files.scans import Files
+from tusk._tables.files.scans import Files, files_in
 from tusk._tables.plan import nodes
 from tusk.errors import SparkException
 
@@ -51,7 +51,7 @@ def note_origins(copy: object, origins: frozenset[str]) -> None:
 
 
 def inputs_in(root: nodes.Node) -> frozenset[Files]:
-    """Returns the sources that a plan reads, also by way of RDDs. Unlike an origin, a source does not outlast a checkpoint."""
+    """Returns the sources that a plan reads, also by way of RDDs. A checkpoint passes on only frozen ones."""
     sources = [node.source for node in nodes.all_nodes(root) if isinstance(node, nodes.Scan)]
     return frozenset(source for source in sources if isinstance(source, Files)).union(*map(inputs_of, sources))
 
@@ -61,12 +61,24 @@ def inputs_of(copy: object) -> frozenset[Files]:
 
 
 def note_inputs(copy: object, inputs: frozenset[Files]) -> None:
-    """Takes an RDD's node, or the source that is made of an RDD."""
+    """Takes an RDD's node, or the source that is made of an RDD or a checkpoint."""
     _inputs[copy] = inputs
 
 
 def has_rows_of(root: nodes.Node, uri: str) -> bool:
     return any(f"{origin}/".startswith(f"{uri}/") for origin in origins_in(root))
+
+
+def thaw_for_dynamic_overwrite(root: nodes.Node, uri: str) -> bool:
+    """Spark lets one DataFrame replace partitions of its table again and again, each time from the table's present rows.
+
+    Returns whether a source has given up the rows that it kept through such an overwrite.
+    """
+    tables = [source for source in files_in(root) if source.is_table and source.is_frozen and source.overlaps(uri)]
+    thawed = [table for table in tables if all(keeper.is_dynamic for keeper in table.keepers)]
+    for table in thawed:
+        table.thaw()
+    return bool(thawed)
 
 
 class KeptFiles:
@@ -75,6 +87,7 @@ class KeptFiles:
     def __init__(
         self, session: Host, root: nodes.Node, uri: str, change: Change, cached: Callable[[], Collection[Files]]
     ) -> None:
+        self.is_dynamic = change.deletion.written
         self._change = change
         self._session = session
         self._uri = uri
@@ -87,19 +100,21 @@ class KeptFiles:
         self._folder = ""
 
     def check_inputs_are_current(self, new_files: Sequence[str]) -> None:
-        """Refuses to delete files that were written after the new rows had been read from the same place."""
+        """Refuses an overwrite from itself whose input has missed files that the folder has now."""
         known = {file.entry.uri for source in self._inputs for file in source.files}
         overlapping = [source for source in self._inputs if source.overlaps(self._uri)]
-        newer = {uri for source in overlapping for uri in source.present_files()} - known
-        if not newer:
-            return
-        doomed = deletions.doomed(self._uri, self._change.deletion, new_files, fs.children).files
-        if newer.isdisjoint(staging.below(self._uri, name) for name in doomed):
+        missed = {uri for source in overlapping for uri in source.present_files()} - known
+        # A program expects a table's DataFrame to have all rows, even those of partitions that are not replaced.
+        has_outdated_table = any(source.is_table and source.is_frozen for source in overlapping)
+        if missed and not has_outdated_table:
+            doomed = deletions.doomed(self._uri, self._change.deletion, new_files, fs.children).files
+            missed &= {staging.below(self._uri, name) for name in doomed}
+        if not missed:
             return
         text = (
-            f"{fs.shown(self._uri)} has changed since this DataFrame read it, so the overwrite would lose what has been "
-            "written since. Read the folder or table again. To drop those rows on purpose, write the DataFrame's "
-            "localCheckpoint()."
+            f"{fs.shown(self._uri)} is overwritten from itself, but the DataFrame has not read {fs.shown(min(missed))}, "
+            "whose rows would be lost. Read the folder or table again; if that is a new partition, run MSCK REPAIR "
+            "TABLE first. To drop those rows on purpose, write to another place and replace the table from there."
         )
         raise analysis_error("UNSUPPORTED_OVERWRITE.PATH", text)
 

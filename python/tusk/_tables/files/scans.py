@@ -104,7 +104,7 @@ class Files(Source):
         self._locate = locate
         self._partition_test = partition_test
         self._is_outdated = False
-        self._keepers: list[object] = []  # While they live, the old files that it reads are kept.
+        self.keepers: list[Any] = []  # While they live, the old files that it reads are kept.
         self._options = s3_access.take_options(uris, options)
         if "basepath" in options:
             self._options["basepath"] = session.uri(options["basepath"])
@@ -165,7 +165,7 @@ class Files(Source):
 
     @property
     def is_frozen(self) -> bool:
-        return bool(self._keepers)
+        return bool(self.keepers)
 
     def is_usable(self) -> bool:
         return not self._session.context._link.ended
@@ -178,11 +178,11 @@ class Files(Source):
         """`moved` has the new URIs of the files that an overwrite has deleted."""
         if any(file.entry.uri in moved for file in self.files):
             self._take([File(entry._replace(uri=moved.get(entry.uri, entry.uri)), row) for entry, row in self.files])
-            self._keepers.append(keeper)
+            self.keepers.append(keeper)
 
     def thaw(self) -> None:
         """The next query lists the files again, even if it was frozen."""
-        self._keepers = []
+        self.keepers = []
         self.invalidate()
 
     def _take(self, files: Sequence[File]) -> None:
@@ -230,8 +230,8 @@ class Files(Source):
         return any(f"{file.entry.uri}/".startswith(f"{uri}/") for file in self.files)
 
     def present_files(self) -> set[str]:
-        """Returns the URIs that a new read of its paths would find."""
-        if self.is_frozen:  # Its table may have other partitions by now.
+        """Returns the URIs that a new read of its paths would find, and those of unregistered partitions."""
+        if self.is_table:
             _, roots = find_roots(self.uris, self._options, must_exist=False)
             return {leaf.uri for _, leaves in roots for leaf in leaves}
         return {file.entry.uri for file in self._listed(must_exist=False).files}
