@@ -15,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include "common/base/environment.h"
 #include "common/base/status.h"
 #include "common/config/configuration.h"
 
@@ -76,9 +77,6 @@ std::string InWorkingDirectory(const std::string& working_directory, const std::
 
 // Writes "PROGRAM: what failed" to stderr, and returns kExitError.
 int Fail(std::string_view program, const Status& status);
-
-// Returns the environment variable `name`, or "" if it is not set.
-std::string Variable(const char* name);
 
 // The folder of the running program, where the daemons stand too.
 std::string ProgramDir();

@@ -15,7 +15,7 @@ endfunction()
 tusk_finds_libraries("$ORIGIN/../lib/bundled" tusk ${daemons})
 tusk_finds_libraries("$ORIGIN/bundled;$ORIGIN" libtusk tusk_runner)
 tusk_finds_libraries("$ORIGIN/../../lib" ${built_in_jobs})
-tusk_finds_libraries("$ORIGIN/../lib" tusk-python)
+tusk_finds_libraries("$ORIGIN/../lib" tusk-python tusk-java)
 tusk_finds_libraries("$ORIGIN/../bundled" libhdfs)
 tusk_finds_libraries("$ORIGIN" libhdfs_hadoop_name)
 # An RPATH, unlike a RUNPATH, also serves the libraries' own needs, so these are bundled unchanged.
@@ -49,6 +49,10 @@ install(FILES ${PROJECT_BINARY_DIR}/python/tusk_spark_client/LICENSE DESTINATION
         RENAME pyspark-client.copyright)
 install(FILES ${PROJECT_BINARY_DIR}/python/tusk_spark_client/NOTICE DESTINATION share/doc/tusk/bundled
         RENAME pyspark-client.notice)
+
+# Java jobs: their driver, and the sources that `tusk install hadoop` compiles.
+install(TARGETS tusk-java DESTINATION ${home}/bin)
+install(DIRECTORY mapreduce/java/jar/ DESTINATION ${home}/java)
 
 # A wheel cannot hold links, so it has a copy of this program in the place of each link in bin/.
 tusk_program(tusk-front SRCS packaging/front_main.cc HEADERS none)

@@ -85,7 +85,7 @@ tusk_units(WARM yarnlite_scheduler)
 tusk_units(COLD yarnlite_resourcemanager yarnlite_node_link yarnlite_node_drain yarnlite_rpc)
 
 tusk_unit(unit_job_api mapreduce_api mapreduce_formats)
-tusk_unit(unit_rdd mapreduce_rdd mapreduce_python mapreduce_open mapreduce_regex)
+tusk_unit(unit_rdd mapreduce_rdd mapreduce_python mapreduce_java mapreduce_open mapreduce_regex)
 tusk_unit(unit_job_client COLD mapreduce_client mapreduce_job_codec mapreduce_job_history)
 tusk_unit(unit_job_pages COLD mapreduce_report mapreduce_job_page)
 tusk_unit(unit_job_server COLD mapreduce_server mapreduce_committer mapreduce_rpc mapreduce_link mapreduce_output_tap mapreduce_runner_size)

@@ -1,4 +1,4 @@
-tusk_folders(engine api formats rdd regex streaming python history rpc client server)
+tusk_folders(engine api formats rdd regex streaming python java history rpc client server)
 
 # The program of mapred streaming is built in as word count is, and stands with it.
 add_executable(streaming streaming/streaming_main.cc)

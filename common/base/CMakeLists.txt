@@ -1,4 +1,4 @@
-tusk_library(common_base SRCS status.cc log.cc command_log.cc random.cc hex.cc clock.cc edit_distance.cc exit.cc installation.cc path.cc quantity.cc
+tusk_library(common_base SRCS status.cc log.cc command_log.cc random.cc hex.cc clock.cc edit_distance.cc exit.cc hadoop_jars.cc installation.cc path.cc quantity.cc
                               text.cc web_url.cc
              DEPS tusk_spdlog Threads::Threads)
 # libtusk exports Status. Who takes the other helpers from this archive must not get a second copy of it.

@@ -110,6 +110,17 @@ inline constexpr IntKey kStreamingChildMemoryMb{
     .doc =
         "Memory of each streaming program; overrides mapreduce.map.memory.mb and "
         "mapreduce.reduce.memory.mb."};
+inline constexpr BoolKey kJavaEngine{
+    .name = "tusk.java.engine",
+    .fallback = false,
+    .doc = "Whether hadoop jar runs Java MapReduce jobs on Tusk's engine, and not on Hadoop's."};
+inline constexpr IntKey kJavaTaskMemoryMb{
+    .name = "tusk.java.task.memory-mb",
+    .fallback = 1024,
+    .min = 1,
+    .doc =
+        "Memory that a runner sets aside for each JVM of a Java job; overrides "
+        "mapreduce.map.memory.mb and mapreduce.reduce.memory.mb."};
 
 inline constexpr KeyRef kJobKeys[] = {
     &kJobName,         &kJobQueue,           &kJobReduces,
@@ -119,6 +130,7 @@ inline constexpr KeyRef kJobKeys[] = {
     &kOutputCodec,     &kOutputSeparator,    &kMarkSuccessfulJobs,
     &kTaskTimeout,     &kMapEnvironment,     &kReduceEnvironment,
     &kMapMemoryMb,     &kReduceMemoryMb,     &kStreamingChildMemoryMb,
+    &kJavaEngine,      &kJavaTaskMemoryMb,
 };
 
 }  // namespace tusk::keys

@@ -7,7 +7,6 @@
 #include "mapreduce/formats/file_input.h"
 #include "mapreduce/formats/file_systems.h"
 #include "mapreduce/python/file_calls.h"
-#include "mapreduce/python/python_operator.h"
 
 namespace tusk::mapreduce::python {
 namespace {
@@ -20,6 +19,16 @@ void AddStage(StageId id, const std::string& name, const std::string& skew,
               std::initializer_list<int> counts, Fields* out) {
   out->insert(out->end(), {std::to_string(id.value()), name, skew});
   for (const int count : counts) out->push_back(std::to_string(count));
+}
+
+// Returns the group, name and value of each counter in turn.
+Fields FieldsOf(const Counters& counters) {
+  Fields fields;
+  for (const auto& [group, values] : counters.groups()) {
+    for (const auto& [name, value] : values)
+      fields.insert(fields.end(), {group, name, std::to_string(value)});
+  }
+  return fields;
 }
 
 StatusOr<IterationDetail> ReadIteration(Message& request) {
@@ -71,7 +80,7 @@ StatusOr<StreamDetail> ReadStream(Message& request) {
 
 int ContextService::Serve() {
   for (;;) {
-    auto request = channel_.Receive(kMaxRequestBytes);
+    auto request = requests_.Receive(kMaxRequestBytes);
     if (!request.ok()) break;
     const std::string call = request->Text();
     const std::string verb = request->Text();
@@ -81,7 +90,7 @@ int ContextService::Serve() {
       Reply(call, started);
     }
   }
-  channel_.socket().Shutdown();
+  requests_.socket().Shutdown();
   for (auto& [call, job] : jobs_) job.cancelled = true;
   for (auto& [call, job] : jobs_) job.thread.join();
   return exit_code_;
@@ -175,7 +184,7 @@ Dependency ContextService::ReadDependency(Message& request, int partitions) {
     return ShuffleDependency{.id = engine_->NewShuffle(),
                              .parent = parent,
                              .partitions = partitions,
-                             .writer = PythonOp(request.Text())};
+                             .writer = language_.make_operator(request.Text())};
   }
   NarrowDependency narrow{.parent = parent, .partitioned_alike = kind == "alike"};
   if (kind == "range") {
@@ -197,7 +206,7 @@ StatusOr<Fields> ContextService::AddNode(Message& request) {
   if (node.calls.empty()) return InvalidArgumentError("a node needs the name of its operator");
   node.name = node.calls.back().name;
   node.where = node.calls.back().where;
-  node.op = PythonOp(request.Text());
+  node.op = language_.make_operator(request.Text());
   node.partitions = request.Int();
   node.partitioner = request.Text();
   node.barrier = request.Int() != 0;
@@ -227,7 +236,7 @@ Status ContextService::StartJob(const std::string& call, Message& message) {
   JobRequest request;
   request.name = message.Text();
   request.node = LineageId(message.Int());
-  request.sink = PythonOp(message.Text());
+  request.sink = language_.make_operator(message.Text());
   request.partitions = message.Ints();
   request.properties = message.Text();
   if (std::string output = message.Text(); !output.empty()) {
@@ -271,6 +280,7 @@ StatusOr<Fields> ContextService::RunJob(const std::string& call, const JobReques
     figures.push_back(std::to_string(result.counters.Get(counter::kTuskGroup, name)));
   }
   Tell(call, "figures", std::move(figures));
+  if (language_.wants_counters) Tell(call, "counters", FieldsOf(result.counters));
   std::ranges::move(result.map_results, std::back_inserter(result.results));
   return std::move(result.results);
 }
@@ -284,7 +294,7 @@ void ContextService::Tell(const std::string& call, const char* kind, Fields fiel
   if (call.empty()) return;  // Nobody waits for the answer.
   fields.insert(fields.begin(), {call, kind});
   MutexLock lock(sending_);
-  IgnoreError(channel_.Send(fields), "Serve notices that Python has gone");
+  IgnoreError(answers_.Send(fields), "Serve notices that Python has gone");
 }
 
 }  // namespace tusk::mapreduce::python

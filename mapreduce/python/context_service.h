@@ -1,5 +1,5 @@
-// Answers one SparkContext: turns its requests into lineage nodes and jobs of the engine.
-// docs/design/python.md lists them.
+// Answers one SparkContext, or a JVM that submits MapReduce jobs: turns its requests into lineage
+// nodes and jobs of the engine. docs/design/python.md lists them.
 //
 // Owns:    the nodes that Python still uses, and a thread for each job.
 // Threads: Serve on one thread.
@@ -18,9 +18,19 @@
 
 namespace tusk::mapreduce::python {
 
+// What differs between the programs that a ContextService answers.
+struct Language {
+  OpSpec (*make_operator)(std::string bound);
+  bool wants_counters = false;  // All counters of a job are sent before its result.
+};
+
 class ContextService {
  public:
-  ContextService(Engine* engine, Socket socket) : engine_(engine), channel_(std::move(socket)) {}
+  ContextService(Engine* engine, Language language, Socket requests, Socket answers)
+      : engine_(engine),
+        language_(language),
+        requests_(std::move(requests)),
+        answers_(std::move(answers)) {}
 
   // Returns the exit code that Python has said goodbye with; 1 when it went without a word.
   int Serve();
@@ -43,7 +53,9 @@ class ContextService {
   void Tell(const std::string& call, const char* kind, Fields fields) EXCLUDES(sending_);
 
   Engine* const engine_;
-  Channel channel_;
+  const Language language_;
+  Channel requests_;
+  Channel answers_;
   Mutex sending_;  // It keeps messages whole, and guards nothing else.
   int exit_code_ = 1;
   std::map<LineageId, std::shared_ptr<Engine>> held_;

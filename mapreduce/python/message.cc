@@ -1,7 +1,7 @@
 #include "mapreduce/python/message.h"
 
 #include <poll.h>
-#include <sys/socket.h>
+#include <unistd.h>
 
 #include <cerrno>
 #include <limits>
@@ -77,7 +77,7 @@ Status Channel::Wait(short event, const Patience& patience) {
 
 Status Channel::Write(std::string_view bytes, const Patience& patience) {
   while (!bytes.empty()) {
-    const ssize_t sent = ::send(socket_.fd(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    const ssize_t sent = ::write(socket_.fd(), bytes.data(), bytes.size());
     if (sent < 0) RETURN_IF_ERROR(Wait(POLLOUT, patience));
     if (sent > 0) bytes.remove_prefix(static_cast<size_t>(sent));
   }
@@ -93,7 +93,7 @@ Status Channel::Read(void* to, size_t size, const Patience& patience) {
     if (size == 0) return Status::Ok();
     const bool direct = size >= buffer_.size();
     const ssize_t got =
-        ::recv(socket_.fd(), direct ? at : buffer_.data(), direct ? size : buffer_.size(), 0);
+        ::read(socket_.fd(), direct ? at : buffer_.data(), direct ? size : buffer_.size());
     if (got == 0) return Gone();
     if (got < 0) {
       RETURN_IF_ERROR(Wait(POLLIN, patience));

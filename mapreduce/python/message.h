@@ -1,4 +1,5 @@
-// What the engine and Python say to each other over a unix socket (docs/design/python.md).
+// What the engine and Python say to each other over a unix socket (docs/design/python.md). Java
+// jobs use the same framing.
 //
 //   message = count:u32 length:u32{count} bytes{count}      in the machine's byte order
 //
@@ -45,6 +46,7 @@ class Message {
   bool damaged_ = false;
 };
 
+// The socket may also be one end of a pipe. The process must ignore SIGPIPE, as drivers and runners do.
 // Threads: one thread may send while another one receives.
 // Fails:   kUnavailable when the other side has gone; afterwards the channel is of no use.
 class Channel {

@@ -59,7 +59,7 @@ tusk_library(mapreduce_open SRCS open_engine.cc DEPS mapreduce_rdd mapreduce_api
 # loads when a driver or a runner begins: one library with gRPC in it would make every start of a
 # program load gRPC. Both must come from one build, or there would be a second registry of operators.
 set(libtusk_parts common_base mapreduce_plan mapreduce_api mapreduce_formats mapreduce_rdd
-                  mapreduce_regex mapreduce_streaming mapreduce_python mapreduce_open client)
+                  mapreduce_regex mapreduce_streaming mapreduce_python mapreduce_java mapreduce_open client)
 file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/libtusk.cc CONTENT "// Everything is in the parts.\n")
 add_library(libtusk SHARED ${CMAKE_CURRENT_BINARY_DIR}/libtusk.cc)
 set_target_properties(libtusk PROPERTIES OUTPUT_NAME tusk EXPORT_NAME tusk)

@@ -96,7 +96,9 @@ StatusOr<ContainerEnvironment> ContainerEnvironment::Read() {
   return out;
 }
 
-StatusOr<int64_t> ContainerEnvironment::StreamingChildMb() const {
+StatusOr<int64_t> ContainerEnvironment::ChildMemoryMb() const {
+  if (configuration.IsSet(keys::kJavaTaskMemoryMb.name))
+    return configuration.Get(keys::kJavaTaskMemoryMb);
   constexpr const char* kPrograms[] = {"stream.map.streamprocessor",
                                        "stream.reduce.streamprocessor",
                                        "stream.combine.streamprocessor"};

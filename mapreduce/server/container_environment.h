@@ -37,8 +37,8 @@ struct ContainerEnvironment {
 
   yarnlite::ApplicationId application() const { return container.attempt.application; }
   int attempt() const { return container.attempt.attempt; }
-  // What one program of a streaming job may take; 0 in other jobs.
-  StatusOr<int64_t> StreamingChildMb() const;
+  // What one program of a streaming job, or one JVM of a Java job, may take; 0 in other jobs.
+  StatusOr<int64_t> ChildMemoryMb() const;
   // The node's address for our sockets; empty when the node registered by a name, and in a session.
   std::string local_address() const;
 };

@@ -223,7 +223,7 @@ Status DriverProcess::StartRunners() {
   }
   ASSIGN_OR_RETURN(options.node_restart, configuration.Get(keys::kNodeExpiry));
   ASSIGN_OR_RETURN(options.size.step_mb, configuration.Get(keys::kMinimumAllocationMb));
-  ASSIGN_OR_RETURN(options.size.child_mb, environment_.StreamingChildMb());
+  ASSIGN_OR_RETURN(options.size.child_mb, environment_.ChildMemoryMb());
   options.launch.args = args_;
   options.launch.user = environment_.user;
   options.launch.secret = environment_.secret;

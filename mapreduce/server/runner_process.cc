@@ -135,7 +135,7 @@ Status RunnerProcess::ReadSizes() {
   ASSIGN_OR_RETURN(const int64_t slots, RequiredNumber(kSlotsVariable));
   ASSIGN_OR_RETURN(const int64_t memory_mb, RequiredNumber(kMemoryVariable));
   slots_ = static_cast<int>(std::max<int64_t>(1, slots));
-  ASSIGN_OR_RETURN(const int64_t child_mb, environment_.StreamingChildMb());
+  ASSIGN_OR_RETURN(const int64_t child_mb, environment_.ChildMemoryMb());
   if (child_mb > 0) slots_ = ProgramsThatFit(memory_mb << 20, slots_, child_mb << 20);
   budget_bytes_ = PlannedBudget(memory_mb << 20, child_mb > 0 ? slots_ : 0, child_mb << 20);
   child_memory_ = SetAsideForPython(environment_.configuration, slots_, &budget_bytes_);

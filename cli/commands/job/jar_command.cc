@@ -11,6 +11,7 @@
 #include <sstream>
 
 #include "cli/commands/job/java_classes.h"
+#include "cli/commands/job/java_engine.h"
 #include "cli/commands/job/job_command.h"
 #include "cli/commands/job/submit.h"
 #include "cli/commands/job/tests_jar.h"
@@ -18,6 +19,7 @@
 #include "cli/s3_commands.h"
 #include "client/file_system.h"
 #include "client/s3_uri.h"
+#include "common/base/hadoop_jars.h"
 #include "common/base/installation.h"
 #include "common/base/text.h"
 #include "common/net/host_port.h"
@@ -28,10 +30,14 @@ namespace {
 
 constexpr const char* kRunJar = "org.apache.hadoop.util.RunJar";
 
-// The release's own configuration folder comes last: it supplies log4j.properties.
+// Follows the jars. The release's own configuration folder comes last: it supplies log4j.properties.
+std::string EndOfClassPath() {
+  const std::string own = Variable("HADOOP_CLASSPATH");
+  return ":" + (own.empty() ? "" : own + ":") + HadoopHome() + "/etc/hadoop";
+}
+
 StatusOr<std::string> ClassPath(const Invocation& invocation) {
-  const std::string home = HadoopHome();
-  if (::access((home + "/share/hadoop/common").c_str(), X_OK) != 0) {
+  if (!HasHadoopJars(HadoopHome())) {
     return NotFoundError(
         "Java programs need Hadoop's jars: run `tusk install hadoop`, or set HADOOP_HOME to an "
         "unpacked Hadoop release");
@@ -42,13 +48,8 @@ StatusOr<std::string> ClassPath(const Invocation& invocation) {
         "Java's class path cannot hold " + invocation.conf_dir +
         ": point HADOOP_CONF_DIR at a link to it that has no ':' in its path");
   }
-  std::string path = invocation.conf_dir.empty() ? "" : invocation.conf_dir + ":";
-  for (const char* part : {"common", "hdfs", "mapreduce", "yarn"}) {
-    const std::string folder = home + "/share/hadoop/" + part;
-    path += folder + "/lib/*:" + folder + "/*:";
-  }
-  if (const std::string own = Variable("HADOOP_CLASSPATH"); !own.empty()) path += own + ":";
-  return path + home + "/etc/hadoop";
+  const std::string site = invocation.conf_dir.empty() ? "" : invocation.conf_dir + ":";
+  return site + HadoopClassPath(HadoopHome()) + EndOfClassPath();
 }
 
 std::string JavaProgram() {
@@ -63,16 +64,14 @@ bool CanRunJava(const Invocation& invocation) {
   return installed && ClassPath(invocation).ok();
 }
 
-// Replaces this process by Java, and so returns only when that fails.
-int ExecJava(const Invocation& invocation, const std::string& main_class,
-             const std::string& more_jars = "") {
-  const auto path = ClassPath(invocation);
-  if (!path.ok()) return Fail(invocation.program, path.status());
+// Replaces this process by Java, and so returns only when that fails. The user's options win.
+int ExecJavaWith(const Invocation& invocation, const std::vector<std::string>& own_options,
+                 const std::string& class_path, const std::string& main_class) {
   std::vector<std::string> words = {JavaProgram(), "-Djava.net.preferIPv4Stack=true"};
+  words.insert(words.end(), own_options.begin(), own_options.end());
   std::istringstream options(Variable("HADOOP_OPTS") + " " + Variable("HADOOP_CLIENT_OPTS"));
   for (std::string option; options >> option;) words.push_back(option);
-  words.insert(words.end(),
-               {"-cp", more_jars.empty() ? *path : *path + ":" + more_jars, main_class});
+  words.insert(words.end(), {"-cp", class_path, main_class});
   words.insert(words.end(), invocation.args.begin(), invocation.args.end());
   const Status failure = ExecCommand(std::move(words));
   return Fail(
@@ -80,6 +79,33 @@ int ExecJava(const Invocation& invocation, const std::string& main_class,
       UnavailableError(
           failure.message() +
           "; install Java or set JAVA_HOME (Debian: apt-get install default-jdk-headless)"));
+}
+
+int ExecJava(const Invocation& invocation, const std::string& main_class,
+             const std::string& more_jars = "") {
+  const auto path = ClassPath(invocation);
+  if (!path.ok()) return Fail(invocation.program, path.status());
+  return ExecJavaWith(invocation, {}, more_jars.empty() ? *path : *path + ":" + more_jars,
+                      main_class);
+}
+
+// Runs a user's program, whose MapReduce jobs may go to Tusk's engine.
+int ExecJavaProgram(const Invocation& invocation, const std::string& main_class) {
+  const StatusOr<bool> on_engine = WantsJavaEngine(invocation);
+  if (!on_engine.ok()) return Fail(invocation.program, on_engine.status());
+  if (!*on_engine || !ClassPath(invocation).ok()) return ExecJava(invocation, main_class);
+  const std::string jar = EngineJar(HadoopHome());
+  if (::access(jar.c_str(), R_OK) != 0) {
+    std::fprintf(stderr,
+                 "%s: jobs run on Hadoop's own engine, since %s is missing: install a JDK, and run "
+                 "`tusk install hadoop`\n",
+                 invocation.program.c_str(), jar.c_str());
+    return ExecJava(invocation, main_class);
+  }
+  std::string path = EngineClassPath(HadoopHome(), jar);
+  if (!invocation.conf_dir.empty()) path += ":" + invocation.conf_dir;
+  return ExecJavaWith(invocation, JavaEngineOptions(invocation), path + EndOfClassPath(),
+                      main_class);
 }
 
 // Libraries name hadoop-streaming.jar, or a streaming jar that need not exist. A user's own jar may
@@ -144,7 +170,7 @@ int RunExample(Invocation& invocation) {
     if (example.name == name) return RunBuiltInExample(example, invocation);
   }
   args.front() = InstalledJar("mapreduce", "hadoop-mapreduce-examples");
-  if (!args.front().empty() && CanRunJava(invocation)) return ExecJava(invocation, kRunJar);
+  if (!args.front().empty() && CanRunJava(invocation)) return ExecJavaProgram(invocation, kRunJar);
   const std::string mistake = name.empty()
                                   ? "An example program must be given as the first argument"
                                   : "Unknown program '" + name + "' chosen";
@@ -166,7 +192,7 @@ int RunJavaJar(Invocation& invocation) {
     if (const Status found = CheckMainClass(args[0], args[1], *path); !found.ok())
       return Fail(invocation.program, found);
   }
-  return ExecJava(invocation, kRunJar);
+  return ExecJavaProgram(invocation, kRunJar);
 }
 
 // Whether the list of sources that follows distcp's -f has an S3 URI.
@@ -268,7 +294,7 @@ int RunJavaClass(Invocation& invocation) {
   invocation.args.erase(invocation.args.begin());
   const auto path = ClassPath(invocation);
   const Status found = path.ok() ? CheckClassExists(name, *path) : path.status();
-  return found.ok() ? ExecJava(invocation, name) : Fail(invocation.program, found);
+  return found.ok() ? ExecJavaProgram(invocation, name) : Fail(invocation.program, found);
 }
 
 }  // namespace tusk::cli

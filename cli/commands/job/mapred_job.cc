@@ -5,6 +5,7 @@
 #include "cli/commands/job/job_command.h"
 #include "cli/commands/job/submit.h"
 #include "common/base/utf8.h"
+#include "common/base/text.h"
 #include "mapreduce/client/job_client.h"
 
 namespace tusk::cli {
@@ -22,7 +23,14 @@ constexpr const char* kMapredJobUsage =
     "\t[-list [all]]\n";
 
 StatusOr<yarnlite::ApplicationId> ParseJob(const std::string& text) {
-  const std::string application = text.starts_with("job_") ? "application" + text.substr(3) : text;
+  constexpr size_t kTimeDigits = 13;
+  std::string application = text.starts_with("job_") ? "application" + text.substr(3) : text;
+  // A Java program's later jobs are job_<time><its application's number>_<their own number>.
+  if (const std::vector<std::string> parts = SplitNonEmpty(text, '_');
+      parts.size() == 3 && parts[0] == "job" && parts[1].size() > kTimeDigits) {
+    application =
+        "application_" + parts[1].substr(0, kTimeDigits) + "_" + parts[1].substr(kTimeDigits);
+  }
   auto id = yarnlite::ApplicationId::Parse(application);
   if (id.ok()) return id;
   return InvalidArgumentError("JobId string : " + text + " is not properly formed");

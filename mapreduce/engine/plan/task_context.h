@@ -103,6 +103,9 @@ class TUSK_EXPORT TaskContext {
   }
   // Says that the failure which ends this attempt follows from its input. The job then fails at once.
   virtual void ForbidRetry() {}
+  // For an operator that commits its output itself: asks the driver whether this attempt may. If
+  // another one has that right, the operator must fail, which does not count against the task.
+  virtual bool AskToCommit() { return true; }
 };
 
 // The inputs of one operator for one partition of its lineage node.

@@ -178,12 +178,14 @@ Status TaskExecution::RunOperators() {
   return Check();
 }
 
+bool TaskExecution::AskToCommit() {
+  denied_ = !host_->AskToCommit(spec_.id, [this] { return Check(); });
+  return !denied_;
+}
+
 Status TaskExecution::Finish() {
   if (!output_opened_) return Status::Ok();
-  if (!host_->AskToCommit(spec_.id, [this] { return Check(); })) {
-    denied_ = true;
-    return AbortedError("another attempt commits this task's output");
-  }
+  if (!AskToCommit()) return AbortedError("another attempt commits this task's output");
   return host_->committer().CommitTask(plan_->output_work_directory, spec_.id);
 }
 

@@ -85,6 +85,7 @@ class TaskExecution final : public TaskContext {
   StatusOr<std::vector<std::string>> AllGather(std::string message) override;
   void NoteHotKey(int partition, std::string text, int64_t records) override;
   void ForbidRetry() override { outcome_.forbids_retry = true; }
+  bool AskToCommit() override;
   void NoteInputRange(const std::string& path, int64_t offset, int64_t length) override;
   void NoteInputVersion(const std::string& path, int64_t version) override {
     outcome_.input_versions.emplace_back(path, version);

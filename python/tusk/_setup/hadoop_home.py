@@ -7,12 +7,11 @@ from __future__ import annotations
 
 import os
 import shlex
-import shutil
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from tusk._installation import HADOOP_HOME_MARKER, data_folder, home
-from tusk._setup import maven
+from tusk._setup import java_engine, maven
 
 _COMMANDS = {
     "bin": "hadoop hdfs mapred yarn",
@@ -58,10 +57,19 @@ def install(folder: str | None, repository: str | None) -> None:
     # Commands and running NodeManagers look in the default place when HADOOP_HOME is not set.
     if default.is_symlink() or not default.exists():
         _link(default, root)
+    if java_engine.jdk_program("java"):
+        _build_engine(root)
     print("`hadoop jar` and `hadoop classpath` are ready. For lab sheets that use the variable:")
     print(f"export HADOOP_HOME={shlex.quote(str(root))}")
-    if not shutil.which("javac") and "JAVA_HOME" not in os.environ:
-        print("There is no javac on the PATH: install a JDK (Debian: apt-get install default-jdk-headless).")
+    if not java_engine.jdk_program("javac"):
+        print("There is no javac: install a JDK (Debian: apt-get install default-jdk-headless), and run this again.")
+
+
+def _build_engine(root: Path) -> None:
+    try:
+        java_engine.build(root)
+    except java_engine.CompileError as error:
+        print(f"Jobs will run on Hadoop's own engine, since Tusk's Java part does not compile ({error}).")
 
 
 def _folder_of(jar: str) -> str:

@@ -1,0 +1,37 @@
+#include "cli/commands/job/java_engine.h"
+
+#include "common/base/hadoop_jars.h"
+#include "common/base/installation.h"
+#include "common/base/text.h"
+#include "common/config/job_keys.h"
+
+namespace tusk::cli {
+
+StatusOr<bool> WantsJavaEngine(const Invocation& invocation) {
+  Configuration conf = invocation.conf;
+  const std::string assignment = std::string(keys::kJavaEngine.name) + "=";
+  for (const std::string& word : invocation.args) {
+    const std::string setting = word.starts_with("-D") ? word.substr(2) : word;
+    if (setting.starts_with(assignment)) RETURN_IF_ERROR(conf.AddOverride(setting));
+  }
+  return conf.Get(keys::kJavaEngine);
+}
+
+std::vector<std::string> JavaEngineOptions(const Invocation& invocation) {
+  std::vector<std::string> options = {
+      "-Dtusk.java.driver=" + InstallationDir() + "/bin/tusk-java",
+      "-Dtusk.java.site=" + invocation.conf_dir,
+      "-XX:+IgnoreUnrecognizedVMOptions",  // Java 8 lacks some of the next.
+      "-XX:-UsePerfData", "-XX:TieredStopAtLevel=1"};
+  const std::string own = Variable("HADOOP_OPTS") + Variable("HADOOP_CLIENT_OPTS") +
+                          Variable("JAVA_TOOL_OPTIONS") + Variable("_JAVA_OPTIONS");
+  // Java refuses to start with two collectors.
+  if (own.find("GC") == std::string::npos) options.emplace_back("-XX:+UseSerialGC");
+  if (const std::string archive = ClassArchive(HadoopHome()); !archive.empty()) {
+    // An archive of another Java is passed over, which must not be reported on standard output.
+    options.insert(options.end(), {"-XX:SharedArchiveFile=" + archive, "-Xlog:disable"});
+  }
+  return options;
+}
+
+}  // namespace tusk::cli

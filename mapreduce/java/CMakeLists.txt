@@ -1,0 +1,10 @@
+tusk_library(
+  mapreduce_java
+  SRCS java_operator.cc java_program.cc java_worker.cc
+  DEPS mapreduce_python mapreduce_plan common_net common_process common_base)
+
+# Like tusk-python, it runs on workers as a job does, so it may load no library but libtusk.
+tusk_program(tusk-java SRCS java_main.cc DEPS Tusk::tusk)
+
+# `tusk install hadoop` compiles these sources. They are in the folder java/ beside bin/, in a build as in an installation.
+file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR}/jar ${PROJECT_BINARY_DIR}/java SYMBOLIC)

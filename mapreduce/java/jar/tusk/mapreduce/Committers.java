@@ -1,0 +1,46 @@
+package tusk.mapreduce;
+
+import java.io.IOException;
+import org.apache.hadoop.mapred.JobConf;
+import org.apache.hadoop.mapred.JobContextImpl;
+import org.apache.hadoop.mapred.TaskAttemptContextImpl;
+import org.apache.hadoop.mapred.TaskAttemptID;
+import org.apache.hadoop.mapreduce.JobContext;
+import org.apache.hadoop.mapreduce.JobID;
+import org.apache.hadoop.mapreduce.OutputCommitter;
+import org.apache.hadoop.mapreduce.TaskAttemptContext;
+import org.apache.hadoop.mapreduce.TaskType;
+import org.apache.hadoop.util.ReflectionUtils;
+
+/** Finds a job's output committer. The contexts are those of the old API, which serve both. */
+final class Committers {
+  private Committers() {}
+
+  static JobContext jobContext(JobConf job, JobID id) {
+    return new JobContextImpl(job, id);
+  }
+
+  static OutputCommitter ofJob(JobConf job, JobID id)
+      throws IOException, InterruptedException, ClassNotFoundException {
+    boolean isNewApi = job.getNumReduceTasks() > 0 ? job.getUseNewReducer() : job.getUseNewMapper();
+    TaskAttemptID first = new TaskAttemptID(id.getJtIdentifier(), id.getId(), TaskType.MAP, 0, 0);
+    return of(job, new TaskAttemptContextImpl(job, first), isNewApi);
+  }
+
+  /** Removes what a failed attempt has written. */
+  static void abortTask(JobConf job, TaskAttemptID id)
+      throws IOException, InterruptedException, ClassNotFoundException {
+    TaskAttemptContext context = new TaskAttemptContextImpl(job, id);
+    boolean isMap = id.getTaskType() == TaskType.MAP;
+    of(job, context, isMap ? job.getUseNewMapper() : job.getUseNewReducer()).abortTask(context);
+  }
+
+  private static OutputCommitter of(JobConf job, TaskAttemptContext context, boolean isNewApi)
+      throws IOException, InterruptedException, ClassNotFoundException {
+    if (!isNewApi) {
+      return job.getOutputCommitter();
+    }
+    return ReflectionUtils.newInstance(context.getOutputFormatClass(), job)
+        .getOutputCommitter(context);
+  }
+}

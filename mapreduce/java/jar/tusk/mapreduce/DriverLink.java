@@ -1,0 +1,124 @@
+package tusk.mapreduce;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/** Makes numbered calls to the driver, from any thread. docs/design/python.md lists them. */
+final class DriverLink {
+  private final Process driver;
+  private final Channel channel;
+  private final Supplier<String> whyGone;
+  private final Map<String, Call> calls = new ConcurrentHashMap<>();
+  // These are guarded by this object.
+  private int lastNumber;
+  private boolean isGone;
+
+  /** A request that has been sent. */
+  final class Call {
+    private final String number;
+    private final BlockingQueue<Message> answers = new LinkedBlockingQueue<>();
+
+    private Call(String number) {
+      this.number = number;
+    }
+
+    /** Returns the result. `listener` gets the kind and fields of each report that precedes it. */
+    Message await(BiConsumer<String, Message> listener) throws IOException, InterruptedException {
+      try {
+        while (true) {
+          Message answer = answers.take();
+          String kind = answer.text();
+          if (kind.equals("ok")) {
+            return answer;
+          }
+          if (kind.equals("error")) {
+            throw new IOException(answer.text());
+          }
+          listener.accept(kind, answer);
+        }
+      } finally {
+        calls.remove(number);
+      }
+    }
+
+    void cancel() {
+      tell("cancel", number);
+    }
+  }
+
+  DriverLink(Process driver, Supplier<String> whyGone) {
+    this.driver = driver;
+    this.whyGone = whyGone;
+    channel = new Channel(driver.getInputStream(), driver.getOutputStream());
+    Thread receiver = new Thread(this::receiveAnswers, "Tusk driver link");
+    receiver.setDaemon(true);
+    receiver.start();
+  }
+
+  Message ask(Object... request) throws IOException, InterruptedException {
+    return start(new Message(request)).await((kind, report) -> {});
+  }
+
+  Call start(Message request) throws IOException {
+    Call call = register();
+    send(new Message(call.number).add(request.fields().toArray()));
+    return call;
+  }
+
+  /** Sends a request that has no answer. */
+  void tell(Object... request) {
+    send(new Message("").add(request));
+  }
+
+  void close(int exitCode) {
+    tell("goodbye", exitCode);
+    try {
+      driver.getOutputStream().close();
+    } catch (IOException e) {
+      // The driver has ended already.
+    }
+  }
+
+  private synchronized Call register() throws IOException {
+    if (isGone) {
+      throw new IOException(whyGone.get());
+    }
+    Call call = new Call(Integer.toString(++lastNumber));
+    calls.put(call.number, call);
+    return call;
+  }
+
+  private void send(Message message) {
+    try {
+      channel.send(message);
+    } catch (IOException e) {
+      // The driver has ended, and receiveAnswers tells that to all who wait.
+    }
+  }
+
+  private void receiveAnswers() {
+    try {
+      while (true) {
+        Message answer = channel.receive();
+        Call call = calls.get(answer.text());
+        if (call != null) {
+          call.answers.add(answer);
+        }
+      }
+    } catch (IOException e) {
+      failAllCalls();
+    }
+  }
+
+  private synchronized void failAllCalls() {
+    isGone = true;
+    for (Call call : calls.values()) {
+      call.answers.add(new Message("error", whyGone.get()));
+    }
+  }
+}

@@ -1,0 +1,272 @@
+package tusk.mapreduce;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.io.Text;
+import org.apache.hadoop.ipc.ProtocolSignature;
+import org.apache.hadoop.mapred.JobConf;
+import org.apache.hadoop.mapred.YARNRunner;
+import org.apache.hadoop.mapreduce.Cluster;
+import org.apache.hadoop.mapreduce.ClusterMetrics;
+import org.apache.hadoop.mapreduce.Counters;
+import org.apache.hadoop.mapreduce.Job;
+import org.apache.hadoop.mapreduce.JobID;
+import org.apache.hadoop.mapreduce.JobStatus;
+import org.apache.hadoop.mapreduce.QueueAclsInfo;
+import org.apache.hadoop.mapreduce.QueueInfo;
+import org.apache.hadoop.mapreduce.TaskAttemptID;
+import org.apache.hadoop.mapreduce.TaskCompletionEvent;
+import org.apache.hadoop.mapreduce.TaskReport;
+import org.apache.hadoop.mapreduce.TaskTrackerInfo;
+import org.apache.hadoop.mapreduce.TaskType;
+import org.apache.hadoop.mapreduce.counters.Limits;
+import org.apache.hadoop.mapreduce.protocol.ClientProtocol;
+import org.apache.hadoop.mapreduce.security.token.delegation.DelegationTokenIdentifier;
+import org.apache.hadoop.mapreduce.v2.LogParams;
+import org.apache.hadoop.mapreduce.v2.util.MRApps;
+import org.apache.hadoop.security.Credentials;
+import org.apache.hadoop.security.UserGroupInformation;
+import org.apache.hadoop.security.authorize.AccessControlList;
+import org.apache.hadoop.security.token.Token;
+
+/**
+ * What Hadoop's Job and JobClient talk to. It answers for the jobs that run on the engine. All other
+ * questions go to Hadoop's own client of YARN, which is slow to start and so is made only on demand.
+ */
+final class EngineClient implements ClientProtocol {
+  private static final int POLL_MILLIS = 20;
+  // Each Job makes a client of its own, and any of them may be asked about a job.
+  private static final Map<JobID, EngineJob> JOBS = new ConcurrentHashMap<>();
+
+  // Hadoop passes the configuration of the very job that will be submitted through this client.
+  private final Configuration conf;
+  private YARNRunner yarn;
+  private Session session;
+
+  EngineClient(Configuration conf) {
+    this.conf = conf;
+  }
+
+  private synchronized YARNRunner yarn() {
+    if (yarn == null) {
+      yarn = new YARNRunner(conf);
+    }
+    return yarn;
+  }
+
+  synchronized void close() throws IOException {
+    if (yarn != null) {
+      yarn.close();
+    }
+  }
+
+  private static void refuseForEngine(JobID id, String what) throws IOException {
+    if (JOBS.containsKey(id)) {
+      throw new IOException(
+          what + " is not supported on Tusk's engine: run with -D tusk.java.engine=false");
+    }
+  }
+
+  /** This is the first step of a submission that depends on which engine will run the job. */
+  @Override
+  public JobID getNewJobID() throws IOException, InterruptedException {
+    JobConf job = new JobConf(conf);
+    String obstacle = Obstacles.find(job);
+    if (obstacle != null) {
+      System.err.println("This job runs on Hadoop's own engine, because " + obstacle + ".");
+      return yarn().getNewJobID();
+    }
+    conf.setInt(Job.COMPLETION_POLL_INTERVAL_KEY, POLL_MILLIS);
+    conf.setInt(Job.PROGRESS_MONITOR_POLL_INTERVAL_KEY, POLL_MILLIS);
+    conf.setBoolean(Job.USE_WILDCARD_FOR_LIBJARS, false);
+    Limits.init(job);
+    session = Sessions.take(job);
+    return session.newJobId();
+  }
+
+  @Override
+  public JobStatus submitJob(JobID id, String folder, Credentials credentials)
+      throws IOException, InterruptedException {
+    if (session == null) {
+      return yarn().submitJob(id, folder, credentials);
+    }
+    EngineJob job = new EngineJob(session, id, new JobConf(conf), new Path(folder), credentials);
+    JOBS.put(id, job);
+    job.start();
+    return job.status();
+  }
+
+  @Override
+  public JobStatus getJobStatus(JobID id) throws IOException, InterruptedException {
+    return JOBS.containsKey(id) ? JOBS.get(id).status() : yarn().getJobStatus(id);
+  }
+
+  @Override
+  public Counters getJobCounters(JobID id) throws IOException, InterruptedException {
+    return JOBS.containsKey(id) ? JOBS.get(id).counters() : yarn().getJobCounters(id);
+  }
+
+  @Override
+  public void killJob(JobID id) throws IOException, InterruptedException {
+    if (JOBS.containsKey(id)) {
+      JOBS.get(id).kill();
+    } else {
+      yarn().killJob(id);
+    }
+  }
+
+  /** The engine lists attempts on the job's page, and the job's status has the last failure. */
+  @Override
+  public TaskCompletionEvent[] getTaskCompletionEvents(JobID id, int from, int most)
+      throws IOException, InterruptedException {
+    return JOBS.containsKey(id) ? TaskCompletionEvent.EMPTY_ARRAY
+                                : yarn().getTaskCompletionEvents(id, from, most);
+  }
+
+  @Override
+  public TaskReport[] getTaskReports(JobID id, TaskType type)
+      throws IOException, InterruptedException {
+    refuseForEngine(id, "getTaskReports");
+    return yarn().getTaskReports(id, type);
+  }
+
+  @Override
+  public String[] getTaskDiagnostics(TaskAttemptID id) throws IOException, InterruptedException {
+    refuseForEngine(id.getJobID(), "getTaskDiagnostics");
+    return yarn().getTaskDiagnostics(id);
+  }
+
+  @Override
+  public boolean killTask(TaskAttemptID id, boolean fail) throws IOException, InterruptedException {
+    refuseForEngine(id.getJobID(), "killTask");
+    return yarn().killTask(id, fail);
+  }
+
+  @Override
+  public void setJobPriority(JobID id, String priority) throws IOException, InterruptedException {
+    refuseForEngine(id, "Changing the priority of a running job");
+    yarn().setJobPriority(id, priority);
+  }
+
+  @Override
+  public LogParams getLogFileParams(JobID id, TaskAttemptID attempt) throws IOException {
+    refuseForEngine(id, "getLogParams");
+    return yarn().getLogFileParams(id, attempt);
+  }
+
+  /** As on YARN, the ResourceManager checks a queue's rights itself. */
+  @Override
+  public AccessControlList getQueueAdmins(String queue) {
+    return new AccessControlList("*");
+  }
+
+  /** Hadoop uses only the file system of this path, which must be the default one. */
+  @Override
+  public String getSystemDir() {
+    return Path.CUR_DIR;
+  }
+
+  @Override
+  public String getStagingAreaDir() throws IOException {
+    String user = UserGroupInformation.getCurrentUser().getShortUserName();
+    return MRApps.getStagingAreaDir(conf, user).toString();
+  }
+
+  @Override
+  public String getFilesystemName() throws IOException {
+    return FileSystem.get(conf).getUri().toString();
+  }
+
+  @Override
+  public ClusterMetrics getClusterMetrics() throws IOException, InterruptedException {
+    return yarn().getClusterMetrics();
+  }
+
+  @Override
+  public Cluster.JobTrackerStatus getJobTrackerStatus() throws IOException, InterruptedException {
+    return yarn().getJobTrackerStatus();
+  }
+
+  @Override
+  public long getTaskTrackerExpiryInterval() throws IOException, InterruptedException {
+    return yarn().getTaskTrackerExpiryInterval();
+  }
+
+  @Override
+  public JobStatus[] getAllJobs() throws IOException, InterruptedException {
+    return yarn().getAllJobs();
+  }
+
+  @Override
+  public TaskTrackerInfo[] getActiveTrackers() throws IOException, InterruptedException {
+    return yarn().getActiveTrackers();
+  }
+
+  @Override
+  public TaskTrackerInfo[] getBlacklistedTrackers() throws IOException, InterruptedException {
+    return yarn().getBlacklistedTrackers();
+  }
+
+  @Override
+  public String getJobHistoryDir() throws IOException, InterruptedException {
+    return yarn().getJobHistoryDir();
+  }
+
+  @Override
+  public QueueInfo[] getQueues() throws IOException, InterruptedException {
+    return yarn().getQueues();
+  }
+
+  @Override
+  public QueueInfo getQueue(String name) throws IOException, InterruptedException {
+    return yarn().getQueue(name);
+  }
+
+  @Override
+  public QueueAclsInfo[] getQueueAclsForCurrentUser() throws IOException, InterruptedException {
+    return yarn().getQueueAclsForCurrentUser();
+  }
+
+  @Override
+  public QueueInfo[] getRootQueues() throws IOException, InterruptedException {
+    return yarn().getRootQueues();
+  }
+
+  @Override
+  public QueueInfo[] getChildQueues(String name) throws IOException, InterruptedException {
+    return yarn().getChildQueues(name);
+  }
+
+  @Override
+  public Token<DelegationTokenIdentifier> getDelegationToken(Text renewer)
+      throws IOException, InterruptedException {
+    return yarn().getDelegationToken(renewer);
+  }
+
+  @Override
+  public long renewDelegationToken(Token<DelegationTokenIdentifier> token)
+      throws IOException, InterruptedException {
+    return yarn().renewDelegationToken(token);
+  }
+
+  @Override
+  public void cancelDelegationToken(Token<DelegationTokenIdentifier> token)
+      throws IOException, InterruptedException {
+    yarn().cancelDelegationToken(token);
+  }
+
+  @Override
+  public long getProtocolVersion(String protocol, long version) throws IOException {
+    return yarn().getProtocolVersion(protocol, version);
+  }
+
+  @Override
+  public ProtocolSignature getProtocolSignature(String protocol, long version, int methodsHash)
+      throws IOException {
+    return yarn().getProtocolSignature(protocol, version, methodsHash);
+  }
+}

@@ -1,0 +1,27 @@
+package tusk.mapreduce;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.mapreduce.MRConfig;
+import org.apache.hadoop.mapreduce.protocol.ClientProtocol;
+import org.apache.hadoop.mapreduce.protocol.ClientProtocolProvider;
+
+/** Hadoop asks this class first where to submit a job. It answers for the framework "yarn". */
+public final class EngineProvider extends ClientProtocolProvider {
+  @Override
+  public ClientProtocol create(Configuration conf) {
+    boolean isForYarn = MRConfig.YARN_FRAMEWORK_NAME.equals(conf.get(MRConfig.FRAMEWORK_NAME));
+    return isForYarn && conf.getBoolean("tusk.java.engine", true) ? new EngineClient(conf) : null;
+  }
+
+  @Override
+  public ClientProtocol create(InetSocketAddress address, Configuration conf) {
+    return create(conf);
+  }
+
+  @Override
+  public void close(ClientProtocol client) throws IOException {
+    ((EngineClient) client).close();
+  }
+}

@@ -1,0 +1,71 @@
+package tusk.mapreduce;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.mapred.JobConf;
+import org.apache.hadoop.mapreduce.MRJobConfig;
+import org.apache.hadoop.mapreduce.task.JobContextImpl;
+
+/**
+ * The class path that YARN would give a task beyond Hadoop's own jars. Each task loads it anew, so
+ * that its static fields begin with their first values.
+ */
+final class JobClassPath {
+  private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(\\w+)}?|\\{\\{(\\w+)}}");
+
+  private JobClassPath() {}
+
+  static URLClassLoader newLoader(JobConf job, File workingDirectory) throws IOException {
+    List<String> entries = new ArrayList<>();
+    entries.add(".");
+    for (String entry : job.getTrimmedStrings(MRJobConfig.MAPREDUCE_APPLICATION_CLASSPATH)) {
+      entries.addAll(Arrays.asList(expanded(entry).split(":")));
+    }
+    entries.addAll(Arrays.asList("job.jar/job.jar", "job.jar/classes", "job.jar/lib/*", "*"));
+    for (Path[] paths : Arrays.asList(
+             JobContextImpl.getFileClassPaths(job), JobContextImpl.getArchiveClassPaths(job))) {
+      for (Path path : paths == null ? new Path[0] : paths) {
+        entries.add(path.getName());
+      }
+    }
+    List<URL> urls = new ArrayList<>();
+    for (String entry : entries) {
+      for (File file : matches(workingDirectory.toPath().resolve(entry).toFile())) {
+        urls.add(file.getCanonicalFile().toURI().toURL());
+      }
+    }
+    return new URLClassLoader(urls.toArray(new URL[0]), JobClassPath.class.getClassLoader());
+  }
+
+  private static String expanded(String entry) {
+    StringBuffer result = new StringBuffer();
+    Matcher matcher = VARIABLE.matcher(entry);
+    while (matcher.find()) {
+      String name = matcher.group(1) == null ? matcher.group(2) : matcher.group(1);
+      String value = System.getenv().getOrDefault(name, "");
+      matcher.appendReplacement(result, Matcher.quoteReplacement(value));
+    }
+    return matcher.appendTail(result).toString();
+  }
+
+  /** As for Java itself, the name * stands for all jars of its folder. */
+  private static File[] matches(File entry) {
+    if (!entry.getName().equals("*")) {
+      return new File[] {entry};
+    }
+    File[] jars = entry.getParentFile().listFiles((folder, name) -> name.matches("(?i).*\\.jar"));
+    if (jars == null) {
+      return new File[0];
+    }
+    Arrays.sort(jars);
+    return jars;
+  }
+}

@@ -1,0 +1,178 @@
+package tusk.mapreduce;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLClassLoader;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Paths;
+import java.util.Locale;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.FileUtil;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.mapred.JobConf;
+import org.apache.hadoop.mapreduce.JobID;
+import org.apache.hadoop.mapreduce.JobSubmissionFiles;
+import org.apache.hadoop.mapreduce.MRJobConfig;
+import org.apache.hadoop.mapreduce.task.JobContextImpl;
+import org.apache.hadoop.util.RunJar;
+
+/**
+ * A job's configuration, jar and distributed cache on this worker. The runner's container outlives
+ * the job, so its JVMs fetch these themselves, once, into a folder that they share:
+ *
+ * <pre>
+ *   JOB/linked/    what a NodeManager would put into a task's working directory
+ *   JOB/shared/    the tasks' mapreduce.job.local.dir
+ *   JOB/complete   exists when all is there
+ * </pre>
+ */
+final class JobFiles {
+  private static final File ALL_JOBS = new File(System.getenv("TUSK_JAVA_JOBS"));
+  private static final File WORKING_DIRECTORY = new File("").getAbsoluteFile();
+
+  private final JobID id;
+  private final File folder;
+  private final File linked;
+  private final JobConf conf;
+
+  JobFiles(Phase phase) throws IOException {
+    id = phase.job;
+    folder = new File(ALL_JOBS, id.toString());
+    linked = new File(folder, "linked");
+    File complete = new File(folder, "complete");
+    File configuration = new File(linked, MRJobConfig.JOB_CONF_FILE);
+    Files.createDirectories(ALL_JOBS.toPath());
+    try (FileChannel lock = FileChannel.open(new File(ALL_JOBS, ".lock").toPath(), CREATE, WRITE)) {
+      lock.lock();
+      boolean isFetched = complete.exists();
+      if (!isFetched) {
+        // The job's own keys are not known yet, so the worker's must lead to its file system.
+        FileSystem dfs = phase.folder.getFileSystem(new Configuration());
+        deleteEndedJobs(dfs, phase.folder.getParent());
+        FileUtil.fullyDelete(folder);
+        Files.createDirectories(linked.toPath());
+        Files.createDirectories(sharedFolder().toPath());
+        fetch(dfs, dfs.getFileStatus(JobSubmissionFiles.getJobConfPath(phase.folder)), configuration);
+        dfs.close(); // Otherwise the task would get it, without the job's replication and the like.
+      }
+      conf = new JobConf(new Path(configuration.toURI()));
+      conf.setIfUnset("fs.file.impl", LocalFiles.class.getName());
+      if (!isFetched) {
+        fetchJarAndCache();
+        Files.createFile(complete.toPath());
+      }
+    }
+  }
+
+  boolean areOf(JobID job) {
+    return id.equals(job);
+  }
+
+  File sharedFolder() {
+    return new File(folder, "shared");
+  }
+
+  JobConf newConfiguration() {
+    return new JobConf(conf);
+  }
+
+  URLClassLoader newClassLoader() throws IOException {
+    return JobClassPath.newLoader(conf, WORKING_DIRECTORY);
+  }
+
+  /** Removes all that the task before has left there. */
+  void linkIntoWorkingDirectory() throws IOException {
+    FileUtil.fullyDeleteContents(WORKING_DIRECTORY);
+    for (File file : FileUtil.listFiles(linked)) {
+      Files.createSymbolicLink(Paths.get(file.getName()), file.toPath());
+    }
+    Files.createDirectories(Paths.get(Worker.TEMP_FOLDER));
+  }
+
+  /** The client deletes a job's staging folder when the job has ended. */
+  private static void deleteEndedJobs(FileSystem dfs, Path staging) throws IOException {
+    for (File job : FileUtil.listFiles(ALL_JOBS)) {
+      if (job.isDirectory() && !dfs.exists(new Path(staging, job.getName()))) {
+        FileUtil.fullyDelete(job);
+      }
+    }
+  }
+
+  private void fetchJarAndCache() throws IOException {
+    if (conf.getJar() != null) {
+      File unpacked = new File(linked, MRJobConfig.JOB_JAR);
+      File jar = new File(unpacked, MRJobConfig.JOB_JAR);
+      fetch(new Path(conf.getJar()), jar);
+      RunJar.unJar(jar, unpacked, conf.getJarUnpackPattern());
+    }
+    for (URI uri : orNone(JobContextImpl.getCacheArchives(conf))) {
+      File archive = new File(folder, pathOf(uri).getName());
+      fetch(pathOf(uri), archive);
+      unpack(archive, linkOf(uri));
+      FileUtil.fullyDelete(archive);
+    }
+    for (URI uri : orNone(JobContextImpl.getCacheFiles(conf))) {
+      if (!linkOf(uri).exists()) { // As on YARN, the first of two with the same name counts.
+        fetch(pathOf(uri), linkOf(uri));
+      }
+    }
+  }
+
+  private static URI[] orNone(URI[] uris) {
+    return uris == null ? new URI[0] : uris;
+  }
+
+  private static Path pathOf(URI uri) {
+    return new Path(uri.getScheme(), uri.getAuthority(), uri.getPath());
+  }
+
+  private File linkOf(URI uri) throws IOException {
+    String name = uri.getFragment() == null ? pathOf(uri).getName() : uri.getFragment();
+    File link = new File(linked, name);
+    if (!link.toPath().normalize().startsWith(linked.toPath())) {
+      throw new IOException("The name after # in " + uri + " must be a relative path");
+    }
+    return link;
+  }
+
+  private static void unpack(File archive, File target) throws IOException {
+    String name = archive.getName().toLowerCase(Locale.ROOT);
+    if (name.endsWith(".jar") || name.endsWith(".zip")) {
+      FileUtil.unZip(archive, target);
+    } else if (name.endsWith(".tar") || name.endsWith(".tar.gz") || name.endsWith(".tgz")) {
+      FileUtil.unTar(archive, target);
+    } else {
+      Files.move(archive.toPath(), target.toPath());
+    }
+  }
+
+  private void fetch(Path source, File target) throws IOException {
+    FileSystem files = source.getFileSystem(conf);
+    fetch(files, files.getFileStatus(source), target);
+  }
+
+  /** As on YARN, a task may run the files, and should not change them. */
+  private static void fetch(FileSystem files, FileStatus source, File target) throws IOException {
+    if (source.isDirectory()) {
+      Files.createDirectories(target.toPath());
+      for (FileStatus child : files.listStatus(source.getPath())) {
+        fetch(files, child, new File(target, child.getPath().getName()));
+      }
+      return;
+    }
+    Files.createDirectories(target.toPath().getParent());
+    try (InputStream in = files.open(source.getPath())) {
+      Files.copy(in, target.toPath());
+    }
+    FileUtil.setExecutable(target, true);
+    FileUtil.setWritable(target, false);
+  }
+}

@@ -1,0 +1,116 @@
+package tusk.mapreduce;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.mapred.JobConf;
+import org.apache.hadoop.mapreduce.JobID;
+import org.apache.hadoop.mapreduce.MRJobConfig;
+import org.apache.hadoop.mapreduce.TaskType;
+import org.apache.hadoop.mapreduce.split.JobSplit.TaskSplitMetaInfo;
+import org.apache.hadoop.mapreduce.split.SplitMetaInfoReader;
+import org.apache.hadoop.security.Credentials;
+
+/**
+ * Describes a job to the engine as two nodes of its lineage: the map phase, with a partition for each
+ * split, and the reduce phase behind a shuffle. Closing it frees them, and the map outputs.
+ */
+final class JobLineage implements AutoCloseable {
+  static final String REDUCE = "Reduce ";
+  private static final String MAP = "Map ";
+
+  private final DriverLink link;
+  private final JobID id;
+  private final JobConf conf;
+  private final Path folder;
+  private final Credentials credentials;
+  private final List<String> nodes = new ArrayList<>();
+
+  JobLineage(DriverLink link, JobID id, JobConf conf, Path folder, Credentials credentials) {
+    this.link = link;
+    this.id = id;
+    this.conf = conf;
+    this.folder = folder;
+    this.credentials = credentials;
+  }
+
+  /** Adds the nodes. Returns the request that runs them, or null if the job has no task at all. */
+  Message build() throws IOException, InterruptedException {
+    TaskSplitMetaInfo[] splits =
+        SplitMetaInfoReader.readSplitMetaInfo(id, folder.getFileSystem(conf), conf, folder);
+    String last = splits.length > 0 ? addMaps(splits) : null;
+    boolean hasReduces = conf.getNumReduceTasks() > 0;
+    if (hasReduces) {
+      last = addReduces(last);
+    }
+    if (last == null) {
+      return null;
+    }
+    byte[] sink = phase(hasReduces ? TaskType.REDUCE : TaskType.MAP);
+    // It names no partitions, which means all, and has neither properties nor an output.
+    return new Message("run", conf.getJobName(), last, sink, 0, "", "");
+  }
+
+  private String addMaps(TaskSplitMetaInfo[] splits) throws IOException, InterruptedException {
+    String name = MAP + className(MRJobConfig.MAP_CLASS_ATTR, "mapred.mapper.class");
+    Message node = newNode(name, splits.length);
+    node.add(0); // It has no parents.
+    node.add(splits.length);
+    for (TaskSplitMetaInfo split : splits) {
+      node.add(split.getStartOffset(), split.getLocations().length);
+      node.add((Object[]) split.getLocations());
+      node.add(split.getInputDataLength());
+    }
+    return add(node);
+  }
+
+  /** As on Hadoop, reducers also run if there is no split, and so no `maps`. */
+  private String addReduces(String maps) throws IOException, InterruptedException {
+    String name = REDUCE + className(MRJobConfig.REDUCE_CLASS_ATTR, "mapred.reducer.class");
+    Message node = newNode(name, conf.getNumReduceTasks());
+    if (maps == null) {
+      node.add(0);
+    } else {
+      node.add(1, maps, "shuffle", phase(TaskType.MAP));
+    }
+    node.add(0); // It has no splits.
+    return add(node);
+  }
+
+  /** A node has one call with its name, and needs no function, partitioner or barrier. */
+  private static Message newNode(String name, int partitions) {
+    return new Message("node", 1, name, "", 0, "", partitions, "", 0);
+  }
+
+  private String add(Message node) throws IOException, InterruptedException {
+    String number = link.start(node).await((kind, report) -> {}).text();
+    nodes.add(number);
+    return number;
+  }
+
+  private String className(String newKey, String oldKey) {
+    String name = conf.get(newKey, conf.get(oldKey, "Identity"));
+    return name.substring(Math.max(name.lastIndexOf('.'), name.lastIndexOf('$')) + 1);
+  }
+
+  /** Returns what mapreduce/java/java_operator.h takes. */
+  private byte[] phase(TaskType type) throws IOException {
+    long timeout = conf.getLong(MRJobConfig.TASK_TIMEOUT, MRJobConfig.DEFAULT_TASK_TIMEOUT_MILLIS);
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    bytes.write((timeout + "\0" + WorkerCommand.of(conf, type) + "\0").getBytes(UTF_8));
+    Path qualified = folder.getFileSystem(conf).makeQualified(folder);
+    new Phase(id, type, qualified, conf.getUser(), credentials).writeTo(bytes);
+    return bytes.toByteArray();
+  }
+
+  @Override
+  public void close() {
+    for (String node : nodes) {
+      link.tell("release", node);
+    }
+  }
+}

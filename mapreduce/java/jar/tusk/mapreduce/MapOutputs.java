@@ -1,0 +1,34 @@
+package tusk.mapreduce;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.apache.hadoop.mapred.IndexRecord;
+import org.apache.hadoop.mapred.JobConf;
+import org.apache.hadoop.mapred.MapOutputFile;
+import org.apache.hadoop.mapred.MapTask;
+import org.apache.hadoop.mapred.SpillRecord;
+
+/**
+ * Hands the file that a map task has sorted to the runner. In the engine's shuffle, each partition's
+ * bytes follow this header, which EngineShuffle reads:
+ *
+ * <pre>  map:int32 uncompressedLength:int64 length:int64</pre>
+ */
+final class MapOutputs {
+  private MapOutputs() {}
+
+  /** Returns the request that makes the runner copy the file. */
+  static Message describe(MapTask task, JobConf job) throws IOException {
+    MapOutputFile output = task.getMapOutputFile();
+    SpillRecord index = new SpillRecord(output.getOutputIndexFile(), job);
+    Message request = new Message("output", output.getOutputFile().toUri().getPath());
+    for (int partition = 0; partition < index.size(); partition++) {
+      IndexRecord part = index.getIndex(partition);
+      ByteBuffer header = ByteBuffer.allocate(Integer.BYTES + 2 * Long.BYTES);
+      header.putInt(task.getPartition()).putLong(part.rawLength).putLong(part.partLength);
+      request.add(header.array(), part.startOffset, part.partLength);
+    }
+    SamplingBuffer.sampleOfTask().addTo(request);
+    return request;
+  }
+}

@@ -1,0 +1,146 @@
+package tusk.mapreduce;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.Paths;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.apache.hadoop.fs.FileUtil;
+import org.apache.hadoop.mapreduce.JobID;
+import org.apache.hadoop.security.UserGroupInformation;
+import org.apache.hadoop.util.ClassUtil;
+
+/**
+ * One YARN application, whose driver is the process tusk-java beside this JVM. The two share the
+ * folder that mapreduce/server/session_folder.h describes.
+ */
+final class Session {
+  private static final String DRIVER_ERROR = "the driver ";
+
+  private final String user;
+  private final Map<String, String> settings;
+  private final Path folder;
+  private final Process driver;
+  private final DriverLink link;
+  private final String application;
+  private final String pageUrl;
+  // These are guarded by this object.
+  private final Set<JobID> unfinished = new HashSet<>();
+  private int jobs;
+  private int running;
+  private boolean hasFailedJob;
+
+  Session(String user, Map<String, String> settings, String name)
+      throws IOException, InterruptedException {
+    this.user = user;
+    this.settings = settings;
+    folder = Files.createTempDirectory("tusk-session-");
+    try {
+      fillFolder(name);
+      driver = startDriver();
+      link = new DriverLink(driver, this::whyGone);
+      application = link.ask("hello").text();
+      pageUrl = link.ask("page").text();
+    } catch (IOException e) {
+      FileUtil.fullyDelete(folder.toFile());
+      throw e;
+    }
+  }
+
+  private void fillFolder(String name) throws IOException {
+    StringBuilder text = new StringBuilder("mapreduce.job.name=" + name + '\0');
+    settings.forEach((key, value) -> text.append(key + '=' + value + '\0'));
+    Files.write(folder.resolve("settings"), text.toString().getBytes(UTF_8));
+    Path shipped = Files.createDirectory(folder.resolve("shipped"));
+    Path jar = Paths.get(ClassUtil.findContainingJar(Session.class));
+    Files.copy(jar, shipped.resolve(".tusk-java.jar"));
+  }
+
+  private Process startDriver() throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(System.getProperty("tusk.java.driver"));
+    builder.redirectError(ProcessBuilder.Redirect.INHERIT);
+    Map<String, String> variables = builder.environment();
+    variables.put("TUSK_ROLE", "client");
+    variables.put("TUSK_SESSION_DIR", folder.toString());
+    String site = System.getProperty("tusk.java.site");
+    if (!site.isEmpty()) {
+      variables.put("TUSK_CONF_DIR", site);
+    }
+    if (!UserGroupInformation.isSecurityEnabled()) {
+      variables.put("HADOOP_USER_NAME", user);
+    }
+    return builder.start();
+  }
+
+  /** Takes the reason from the last error in the driver's log. */
+  private String whyGone() {
+    String reason = "the driver of this program's jobs has ended";
+    try {
+      String log = new String(Files.readAllBytes(folder.resolve("syslog")), UTF_8);
+      for (String line : log.split("\n")) {
+        String[] words = line.split(" ", 6); // They are date, time, level, program, place and text.
+        if (words.length == 6 && words[2].equals("E") && words[5].startsWith(DRIVER_ERROR)) {
+          reason = words[5];
+        }
+      }
+    } catch (IOException e) {
+      return reason + ", and its log cannot be read: " + e;
+    }
+    return reason;
+  }
+
+  DriverLink link() {
+    return link;
+  }
+
+  String pageUrl() {
+    return pageUrl;
+  }
+
+  boolean serves(String otherUser, Map<String, String> otherSettings) {
+    return driver.isAlive() && user.equals(otherUser) && settings.equals(otherSettings);
+  }
+
+  /**
+   * The first job has its application's id. A later one has the application's time and number in
+   * the place of the time, and then its own number.
+   */
+  synchronized JobID newJobId() {
+    String[] parts = application.split("_");
+    jobs++;
+    JobID id = jobs == 1 ? new JobID(parts[1], Integer.parseInt(parts[2]))
+                         : new JobID(parts[1] + parts[2], jobs);
+    unfinished.add(id);
+    return id;
+  }
+
+  /** Whether no job runs, and none is being submitted. */
+  synchronized boolean isIdle() {
+    return unfinished.isEmpty();
+  }
+
+  synchronized void jobStarted() {
+    running++;
+  }
+
+  synchronized void jobEnded(JobID id, boolean hasSucceeded) {
+    running--;
+    unfinished.remove(id);
+    hasFailedJob |= !hasSucceeded;
+    notifyAll();
+  }
+
+  /** Waits for the running jobs, and ends the application. It has failed if any job has. */
+  synchronized void close() throws InterruptedException {
+    while (running > 0) {
+      wait();
+    }
+    link.close(hasFailedJob || !unfinished.isEmpty() ? 1 : 0);
+    driver.waitFor();
+    FileUtil.fullyDelete(folder.toFile());
+  }
+}

@@ -1,0 +1,86 @@
+package tusk.mapreduce;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.mapred.JobConf;
+import org.apache.hadoop.mapreduce.TaskType;
+import org.apache.hadoop.security.UserGroupInformation;
+import org.apache.hadoop.util.ShutdownHookManager;
+
+/**
+ * The applications of this JVM. Jobs share one, and with it the task JVMs that have already
+ * started, as long as they agree in the settings that apply to a whole application.
+ */
+final class Sessions {
+  private static final Pattern APPLICATION_KEYS = Pattern.compile(
+      "fs\\.defaultFS|dfs\\.(nameservices|ha\\..*|namenode\\.rpc-address.*)|tusk\\..*"
+      + "|yarn\\.resourcemanager\\..*|mapreduce\\.job\\.(queuename|priority|tags)"
+      + "|mapreduce\\.(map|reduce)\\.(maxattempts|speculative)");
+  private static final List<Session> OPEN = new ArrayList<>();
+
+  static {
+    // A program may submit a job and end. Its output is committed here, so the JVM waits for that,
+    // and does so before Hadoop closes its file systems.
+    ShutdownHookManager.get().addShutdownHook(
+        Sessions::closeAll, FileSystem.SHUTDOWN_HOOK_PRIORITY + 1, Integer.MAX_VALUE, TimeUnit.DAYS);
+  }
+
+  private Sessions() {}
+
+  /** Returns an application for this job. */
+  static synchronized Session take(JobConf job) throws IOException, InterruptedException {
+    Map<String, String> settings = settingsOf(job);
+    String user = UserGroupInformation.getCurrentUser().getShortUserName();
+    for (Session session : OPEN) {
+      if (session.serves(user, settings)) {
+        return session;
+      }
+    }
+    // The runners of an idle application may hold the memory that the new one needs.
+    for (Session session : new ArrayList<>(OPEN)) {
+      if (session.isIdle()) {
+        OPEN.remove(session);
+        session.close();
+      }
+    }
+    Session session = new Session(user, settings, job.getJobName());
+    OPEN.add(session);
+    return session;
+  }
+
+  private static Map<String, String> settingsOf(JobConf job) {
+    Map<String, String> settings = new TreeMap<>();
+    int memoryMb = Math.max(job.getMemoryRequired(TaskType.MAP),
+        job.getNumReduceTasks() > 0 ? job.getMemoryRequired(TaskType.REDUCE) : 0);
+    settings.put("tusk.java.task.memory-mb", Integer.toString(memoryMb));
+    settings.put("tusk.job.mode", "disk");
+    for (Map.Entry<String, String> entry : job) {
+      String key = entry.getKey();
+      if (APPLICATION_KEYS.matcher(key).matches() && !isDefault(job, key)) {
+        settings.put(key, job.get(key));
+      }
+    }
+    return settings;
+  }
+
+  private static boolean isDefault(JobConf job, String key) {
+    String[] sources = job.getPropertySources(key);
+    return sources != null && sources[0].endsWith("-default.xml");
+  }
+
+  private static synchronized void closeAll() {
+    try {
+      for (Session session : OPEN) {
+        session.close();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

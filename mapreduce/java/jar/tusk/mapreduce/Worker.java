@@ -1,0 +1,39 @@
+package tusk.mapreduce;
+
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+
+/**
+ * A task JVM. Its standard input is a socket to its runner, on which it gets one task after the
+ * other. The runner kills it when a task has failed, or when it says that it cannot be used again.
+ */
+public final class Worker {
+  static final String TEMP_FOLDER = "tmp";
+  // Hadoop's caches keep the classes of every task, so memory grows with their number.
+  private static final int MOST_TASKS = 200;
+
+  private Worker() {}
+
+  public static void main(String[] args) throws IOException {
+    Channel runner =
+        new Channel(new FileInputStream(FileDescriptor.in), new FileOutputStream(FileDescriptor.in));
+    System.setIn(new ByteArrayInputStream(new byte[0]));
+    JobFiles files = null;
+    try {
+      for (int tasks = 1;; tasks++) {
+        Attempt attempt = new Attempt(runner, runner.receive());
+        Message outcome = attempt.run(files, tasks < MOST_TASKS);
+        files = attempt.files();
+        System.out.flush();
+        System.err.flush();
+        runner.send(outcome);
+      }
+    } catch (EOFException e) {
+      Runtime.getRuntime().halt(0); // The runner has ended.
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package tusk.mapreduce;
+
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.hadoop.mapred.JobConf;
+import org.apache.hadoop.mapreduce.MRJobConfig;
+import org.apache.hadoop.mapreduce.TaskType;
+import org.apache.hadoop.mapreduce.v2.util.MRApps;
+
+/**
+ * Makes the shell command that starts a task's JVM. As on YARN, the worker's shell expands the job's
+ * variables and options. The runner sets the variables that begin with TUSK_JAVA.
+ */
+final class WorkerCommand {
+  private static final String OWN_OPTIONS = String.join(" ",
+      "-XX:+IgnoreUnrecognizedVMOptions", // Java 8 lacks some of the next.
+      "${TUSK_JAVA_ARCHIVE:+\"-XX:SharedArchiveFile=$TUSK_JAVA_ARCHIVE\" -Xlog:disable}",
+      "-XX:-UsePerfData",
+      // The optimizing compiler pays only for code that runs far longer than a small task does.
+      "-XX:Tier4InvocationThreshold=100000", "-XX:Tier4MinInvocationThreshold=20000",
+      "-XX:Tier4CompileThreshold=200000", "-XX:Tier4BackEdgeThreshold=1000000",
+      "-Djava.net.preferIPv4Stack=true", "-Djava.io.tmpdir=\"$PWD/" + Worker.TEMP_FOLDER + "\"",
+      "-Dlog4j.configuration=tusk/mapreduce/task-log4j.properties",
+      "-Dtusk.log.dir=\"${LOG_DIRS%%,*}\"");
+
+  private WorkerCommand() {}
+
+  static String of(JobConf job, TaskType type) {
+    boolean isMap = type == TaskType.MAP;
+    // A JVM reads the limits of counters only once, so jobs with other limits need another command.
+    Map<String, String> limits = new TreeMap<>(job.getPropsWithPrefix("mapreduce.job.counters."));
+    StringBuilder command = new StringBuilder("# " + limits.hashCode() + "\n");
+    for (Map.Entry<String, String> variable : variables(job, isMap).entrySet()) {
+      String value = variable.getValue().replace("\\", "\\\\").replace("\"", "\\\"");
+      command.append("export " + variable.getKey() + "=\"" + value + "\"\n");
+    }
+    String adminKey = isMap ? MRJobConfig.MAPRED_MAP_ADMIN_JAVA_OPTS
+                            : MRJobConfig.MAPRED_REDUCE_ADMIN_JAVA_OPTS;
+    String options = job.get(adminKey, "") + " " + job.getTaskJavaOpts(type);
+    options = options.replace("@taskid@", "task").replace("<LOG_DIR>", "${LOG_DIRS%%,*}");
+    options = options.replace("<ADD_OPENS>", "--add-opens=java.base/java.lang=ALL-UNNAMED");
+    if (!options.contains("GC")) { // Java refuses to start with two collectors.
+      options = "-XX:+UseSerialGC " + options;
+    }
+    String level = "-Dtusk.log.level=" + MRApps.getChildLogLevel(job, isMap);
+    command.append(String.join(" ", "exec \"$JAVA_HOME/bin/java\"", OWN_OPTIONS, level,
+        options.replace('\n', ' '), "-cp \"$TUSK_JAVA_CLASS_PATH\"", Worker.class.getName()));
+    return command.toString();
+  }
+
+  /** Reads NAME=VALUE lists, and keys such as mapreduce.map.env.NAME. */
+  private static Map<String, String> variables(JobConf job, boolean isMap) {
+    String ofPhase = isMap ? JobConf.MAPRED_MAP_TASK_ENV : JobConf.MAPRED_REDUCE_TASK_ENV;
+    Map<String, String> variables = new TreeMap<>();
+    String[] keys = {MRJobConfig.MAPRED_ADMIN_USER_ENV,
+        job.get(ofPhase) == null ? "mapred.child.env" : ofPhase};
+    for (String key : keys) {
+      for (String assignment : job.get(key, "").split(",(?=\\s*\\w+=)")) {
+        String[] parts = assignment.trim().split("=", 2);
+        if (parts.length == 2) {
+          variables.put(parts[0], parts[1]);
+        }
+      }
+    }
+    variables.putAll(job.getPropsWithPrefix(ofPhase + "."));
+    variables.replaceAll((name, value) -> value.replaceAll("\\{\\{(\\w+)}}", "\\${$1}"));
+    return variables;
+  }
+}

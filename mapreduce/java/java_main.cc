@@ -1,0 +1,9 @@
+// The program tusk-java: the driver of a Java program's MapReduce jobs, and their runners.
+#include "mapreduce/engine/plan/open_engine.h"
+#include "mapreduce/engine/plan/program_stamp.h"
+#include "mapreduce/java/java_program.h"
+
+int main(int argc, char** argv) {
+  const auto engine = tusk::mapreduce::OpenEngine(argc, argv);
+  return tusk::mapreduce::java::ServeProgram(engine.get());
+}

@@ -1,0 +1,80 @@
+"""Builds what Java jobs need to run on Tusk's engine, in a Hadoop home's share/tusk (common/base/hadoop_jars.h)."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+import tempfile
+import zipfile
+from pathlib import Path
+
+from tusk._installation import home
+
+_SERVICE = "META-INF/services/org.apache.hadoop.mapreduce.protocol.ClientProtocolProvider"
+
+
+def jdk_program(name: str) -> str | None:
+    java_home = os.environ.get("JAVA_HOME")
+    return shutil.which(name, path=os.path.join(java_home, "bin") if java_home else None)
+
+
+class CompileError(Exception):
+    pass
+
+
+def build(root: Path) -> None:
+    """Needs Java. Running JVMs keep the files that they have opened."""
+    folder = root / "share/tusk"
+    folder.mkdir(exist_ok=True)
+    entries = _tusk(root, "classpath").split(":")
+    jars = [entry for entry in entries if entry.startswith(f"{root}/share/hadoop/")]
+    version = _tusk(root, "version").split()[1]
+    provider = folder / "provider.jar"
+    with tempfile.TemporaryDirectory(dir=folder) as name:
+        work = Path(name)
+        _pack({_SERVICE: b"tusk.mapreduce.EngineProvider\n"}, work / provider.name).replace(provider)
+        engine = _pack(_compile(jars, work / "classes"), work / f"engine-{version}.jar")
+        for older in folder.glob("engine-*.jar"):
+            older.unlink()
+        engine.replace(folder / engine.name)
+        _archive_classes([str(provider), *jars], work, folder / "classes.jsa")
+
+
+def _tusk(root: Path, command: str) -> str:
+    variables = {"HADOOP_HOME": str(root), "HADOOP_CONF_DIR": str(root / "etc/hadoop")}
+    return subprocess.check_output([os.path.join(home(), "bin/tusk"), command], env=variables, text=True)
+
+
+def _compile(jars: list[str], classes: Path) -> dict[str, bytes]:
+    """Returns the files of the jar. Workers may have an older Java than this machine, so they are for Java 8."""
+    sources = Path(home(), "java")
+    classes.mkdir()
+    options = ["-source", "8", "-target", "8", "-nowarn", "-proc:none", "-cp", ":".join(jars), "-d", str(classes)]
+    # Debian's Java has the compiler even where it lacks the program javac.
+    javac = jdk_program("javac")
+    compiler = [javac] if javac else [str(jdk_program("java")), "com.sun.tools.javac.Main"]
+    command = [*compiler, *options, *map(str, sources.rglob("*.java"))]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        raise CompileError(done.stderr.strip().partition("\n")[0])
+    files = {str(path.relative_to(classes)): path for path in classes.rglob("*.class")}
+    files |= {str(path.relative_to(sources)): path for path in sources.rglob("*.properties")}
+    return {name: path.read_bytes() for name, path in files.items()}
+
+
+def _pack(files: dict[str, bytes], jar: Path) -> Path:
+    with zipfile.ZipFile(jar, "w") as archive:
+        for name, data in sorted(files.items()):
+            archive.writestr(name, data)
+    return jar
+
+
+def _archive_classes(class_path: list[str], work: Path, archive: Path) -> None:
+    """Saves each JVM the time to parse and verify Hadoop's classes. Java 8 cannot do that, and goes without."""
+    made = work / archive.name
+    options = [f"-XX:SharedClassListFile={home()}/java/classes.txt", f"-XX:SharedArchiveFile={made}"]
+    command = [str(jdk_program("java")), "-Xshare:dump", "-XX:+UseSerialGC", *options, "-cp", ":".join(class_path)]
+    archive.unlink(missing_ok=True)
+    if subprocess.run(command, capture_output=True, check=False).returncode == 0:
+        made.replace(archive)
