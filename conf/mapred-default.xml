@@ -107,6 +107,16 @@
     <description>Memory of each streaming program; overrides mapreduce.map.memory.mb and mapreduce.reduce.memory.mb.</description>
   </property>
   <property>
+    <name>tusk.java.engine</name>
+    <value>false</value>
+    <description>Whether hadoop jar runs Java MapReduce jobs on Tusk's engine, and not on Hadoop's.</description>
+  </property>
+  <property>
+    <name>tusk.java.task.memory-mb</name>
+    <value>1024</value>
+    <description>Memory that a runner sets aside for each JVM of a Java job; overrides mapreduce.map.memory.mb and mapreduce.reduce.memory.mb.</description>
+  </property>
+  <property>
     <name>tusk.job.mode</name>
     <value>disk</value>
     <description>disk: shuffles go through sorted local files. memory: they stay in the runners' memory.</description>

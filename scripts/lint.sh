@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# lint.sh [--install]: clang-format over all C++; ruff, gofmt and shellcheck over all newer scripts, tests too; mypy over
+# lint.sh [--install]: clang-format over all C++ and newer Java; ruff, gofmt and shellcheck over all newer scripts, tests too; mypy over
 # newer Python sources, which are annotated (tests need not be). Files in scripts/lint_exempt.txt are older than that rule.
 # Without --install, tools that are not here are left out, and it says so. Exit code 1: something was found.
 set -euo pipefail
@@ -44,7 +44,7 @@ lint() {  # TOOL [OPTION]... -- FILE...
   "${command[@]}" "$@" || found=1
 }
 
-mapfile -t cpp < <(git ls-files --cached --others --exclude-standard '*.h' '*.cc')
+mapfile -t cpp < <(git ls-files --cached --others --exclude-standard '*.h' '*.cc' 'mapreduce/java/*.java' 'tests/compat/java_engine/*.java')
 lint clang-format-19 --dry-run -Werror -- "${cpp[@]}"
 mapfile -t python < <(newer '*.py' '^#!.*python')
 mapfile -t shell < <(newer '*.sh' '^#!.*sh$')

@@ -54,8 +54,8 @@ StatusOr<std::vector<std::string>> JvmEnvironment(const std::string& work_direct
                                    ": run `tusk install hadoop` there, or start the NodeManager "
                                    "with HADOOP_HOME set");
   }
-  const std::string class_path = EngineClassPath(hadoop, work_directory + "/" + kShippedJar) + ":" +
-                                 Variable("HADOOP_CONF_DIR");
+  std::string class_path = EngineClassPath(hadoop, work_directory + "/" + kShippedJar);
+  if (const std::string site = Variable("HADOOP_CONF_DIR"); !site.empty()) class_path += ":" + site;
   return EnvironmentWith({{"TUSK_JAVA_CLASS_PATH", class_path},
                           {"TUSK_JAVA_ARCHIVE", ClassArchive(hadoop)},
                           {"TUSK_JAVA_JOBS", work_directory + "/java-jobs"}});

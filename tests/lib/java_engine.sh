@@ -11,6 +11,7 @@ install_java_engine() {
   export HADOOP_HOME=$shared/hadoop
   test_jar=$shared/jobs.jar
   mkdir -p "$shared"
+  chmod go+x "${shared%/*}"  # Other accounts run jobs too.
   (
     flock 9
     [ -e "$test_jar" ] || build_java_engine "$shared"

@@ -6,15 +6,20 @@
 # TIMEOUT: 900 s
 . "$(dirname "$0")/../lib/cluster.sh"
 . "$(dirname "$0")/../lib/hosts.sh"
+. "$(dirname "$0")/../lib/java_engine.sh"
 . "$(dirname "$0")/../lib/tables.sh"
 injects_faults
 ha=
 if [ "${1:-}" = --ha ]; then ha=$1; shift; fi
 export SOAK_SCRATCH=$scratch NAMENODE_HTTP
 chmod 755 "$scratch"
+if has_java_mapreduce; then
+  install_java_engine
+  export SOAK_HAS_JAVA=1
+fi
 settings=(dfs.replication=2 dfs.blocksize=1m dfs.client.block.write.replace-datanode-on-failure.best-effort=true
   tusk.datanode.volume.capacity=500m tusk.namenode.balancer.deletion-delay=5s
-  yarn.nodemanager.resource.cpu-vcores=1 yarn.nodemanager.resource.memory-mb=1536)
+  mapreduce.framework.name=yarn yarn.nodemanager.resource.cpu-vcores=1 yarn.nodemanager.resource.memory-mb=1536)
 
 if [ -n "${TUSK_TEST_SECURITY:-}" ]; then
   settings+=(tusk.security.enabled=true tusk.security.trust-all-users=true

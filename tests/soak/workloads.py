@@ -88,6 +88,21 @@ def count_words(user, folder, draw):
         user.run(*draw.choice([native, streaming]), f"{folder}/out")
 
 
+def count_words_in_java(user, folder, draw):
+    """Hadoop's committer may leave a part of the output after an error, but not with _SUCCESS."""
+    words = [f"w{draw.randrange(5000)}" for _ in range(100_000)]
+    user.dfs("-put", "-", f"{folder}/in", data="\n".join(words).encode())
+    (examples,) = Path(os.environ["HADOOP_HOME"]).glob("share/hadoop/mapreduce/hadoop-mapreduce-examples-*.jar")
+    settings = ["tusk.java.engine=true", f"tusk.job.mode={draw.choice(['disk', 'memory'])}", "mapreduce.job.reduces=2"]
+    settings += ["mapreduce.map.memory.mb=400", "mapreduce.reduce.memory.mb=400", "mapreduce.task.io.sort.mb=8"]
+    settings += ["mapreduce.input.fileinputformat.split.maxsize=100000"]
+    options = [f"-D{setting}" for setting in settings]
+    user.run("hadoop", "jar", examples, "wordcount", *options, f"{folder}/in", f"{folder}/out")
+    lines = patiently(user.dfs, "-cat", f"{folder}/out/part-*").decode().splitlines()
+    expected = [f"{word}\t{count}" for word, count in collections.Counter(words).items()]
+    assert sorted(lines) == sorted(expected), "the counts are wrong"
+
+
 def deal_out_keys(user, folder, draw):
     found = user.submit("deal_out_keys", draw.choice(["reduce", "group"]), draw.randint(2000, 5000))
     assert found == ["30000", "30000"], f"keys, and distinct ones: {found}"
@@ -209,3 +224,4 @@ ALL = [put_and_read, read_while_replaced, query_while_replaced, count_words, dea
 ALL += [order_and_chance, cached_arrays, native_rdd, log_through_libhdfs, hive_partitions, query_a_cached_table]
 ALL += [fit_a_model, stream_files, large_results, follow_changing_sources, query_large_tables, session_behind_a_nat]
 ALL += [archive_a_log]
+ALL += [count_words_in_java] if "SOAK_HAS_JAVA" in os.environ else []

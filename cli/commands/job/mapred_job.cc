@@ -4,8 +4,8 @@
 
 #include "cli/commands/job/job_command.h"
 #include "cli/commands/job/submit.h"
-#include "common/base/utf8.h"
 #include "common/base/text.h"
+#include "common/base/utf8.h"
 #include "mapreduce/client/job_client.h"
 
 namespace tusk::cli {

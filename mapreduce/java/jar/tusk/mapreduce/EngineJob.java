@@ -164,8 +164,8 @@ final class EngineJob {
   /** Only a subclass may set a status's times. */
   private final class Status extends JobStatus {
     Status(float maps, float reduces, float cleanup) {
-      super(id, 1, maps, reduces, cleanup, state, JobPriority.DEFAULT, user.getShortUserName(), name,
-          queue, JobSubmissionFiles.getJobConfPath(folder).toString(), session.pageUrl());
+      super(id, 1, maps, reduces, cleanup, state, JobPriority.DEFAULT, user.getShortUserName(),
+          name, queue, JobSubmissionFiles.getJobConfPath(folder).toString(), session.pageUrl());
       setStartTime(startMillis);
       setFinishTime(finishMillis);
       setFailureInfo(failure);

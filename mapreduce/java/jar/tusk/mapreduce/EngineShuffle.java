@@ -73,7 +73,8 @@ public final class EngineShuffle<K, V> implements ShuffleConsumerPlugin<K, V>, E
       merger.waitForResource();
       checkMerges();
     }
-    BoundedInputStream part = BoundedInputStream.builder().setInputStream(in).setMaxCount(length).get();
+    BoundedInputStream part =
+        BoundedInputStream.builder().setInputStream(in).setMaxCount(length).get();
     output.shuffle(HOST, part, length, uncompressedLength, metrics, context.getReporter());
     IOUtils.skipFully(in, part.getRemaining()); // A codec need not read to the end.
     output.commit();

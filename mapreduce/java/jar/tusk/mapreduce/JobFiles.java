@@ -1,5 +1,6 @@
 package tusk.mapreduce;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
@@ -31,10 +32,11 @@ import org.apache.hadoop.util.RunJar;
  * <pre>
  *   JOB/linked/    what a NodeManager would put into a task's working directory
  *   JOB/shared/    the tasks' mapreduce.job.local.dir
- *   JOB/complete   exists when all is there
+ *   JOB/staging    the URI of the job's staging folder; it is written when all else is there
  * </pre>
  */
 final class JobFiles {
+  private static final String STAGING = "staging";
   private static final File ALL_JOBS = new File(System.getenv("TUSK_JAVA_JOBS"));
   private static final File WORKING_DIRECTORY = new File("").getAbsoluteFile();
 
@@ -47,27 +49,27 @@ final class JobFiles {
     id = phase.job;
     folder = new File(ALL_JOBS, id.toString());
     linked = new File(folder, "linked");
-    File complete = new File(folder, "complete");
+    File staging = new File(folder, STAGING);
     File configuration = new File(linked, MRJobConfig.JOB_CONF_FILE);
     Files.createDirectories(ALL_JOBS.toPath());
     try (FileChannel lock = FileChannel.open(new File(ALL_JOBS, ".lock").toPath(), CREATE, WRITE)) {
       lock.lock();
-      boolean isFetched = complete.exists();
+      boolean isFetched = staging.exists();
       if (!isFetched) {
-        // The job's own keys are not known yet, so the worker's must lead to its file system.
-        FileSystem dfs = phase.folder.getFileSystem(new Configuration());
-        deleteEndedJobs(dfs, phase.folder.getParent());
+        FileSystem dfs = phase.folder.getFileSystem(runnersConfiguration());
+        deleteEndedJobs(dfs);
         FileUtil.fullyDelete(folder);
         Files.createDirectories(linked.toPath());
         Files.createDirectories(sharedFolder().toPath());
-        fetch(dfs, dfs.getFileStatus(JobSubmissionFiles.getJobConfPath(phase.folder)), configuration);
+        fetch(
+            dfs, dfs.getFileStatus(JobSubmissionFiles.getJobConfPath(phase.folder)), configuration);
         dfs.close(); // Otherwise the task would get it, without the job's replication and the like.
       }
       conf = new JobConf(new Path(configuration.toURI()));
       conf.setIfUnset("fs.file.impl", LocalFiles.class.getName());
       if (!isFetched) {
         fetchJarAndCache();
-        Files.createFile(complete.toPath());
+        Files.write(staging.toPath(), phase.folder.toString().getBytes(UTF_8));
       }
     }
   }
@@ -98,12 +100,24 @@ final class JobFiles {
   }
 
   /** The client deletes a job's staging folder when the job has ended. */
-  private static void deleteEndedJobs(FileSystem dfs, Path staging) throws IOException {
+  private static void deleteEndedJobs(FileSystem dfs) throws IOException {
     for (File job : FileUtil.listFiles(ALL_JOBS)) {
-      if (job.isDirectory() && !dfs.exists(new Path(staging, job.getName()))) {
-        FileUtil.fullyDelete(job);
+      File staging = new File(job, STAGING);
+      if (staging.exists()) {
+        String uri = new String(Files.readAllBytes(staging.toPath()), UTF_8);
+        if (!dfs.exists(new Path(uri))) {
+          FileUtil.fullyDelete(job);
+        }
       }
     }
+  }
+
+  /** It leads to the file system, while the job's own configuration has not been fetched. */
+  private static Configuration runnersConfiguration() {
+    Configuration runners = new Configuration();
+    runners.addResource(
+        new Path(new File(ALL_JOBS.getParent(), MRJobConfig.JOB_CONF_FILE).toURI()));
+    return runners;
   }
 
   private void fetchJarAndCache() throws IOException {

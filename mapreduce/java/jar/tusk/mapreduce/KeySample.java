@@ -37,7 +37,8 @@ final class KeySample {
       forgetRareKeys();
     }
     lastSampled = records;
-    nextSampled = records + 1 + random.nextInt(1 + (int) Math.min(records / EXACT_RECORDS, MOST_SKIPPED));
+    nextSampled =
+        records + 1 + random.nextInt(1 + (int) Math.min(records / EXACT_RECORDS, MOST_SKIPPED));
   }
 
   /** Makes room for a key that becomes frequent late, as in sorted input. */
@@ -62,6 +63,7 @@ final class KeySample {
         .stream()
         .sorted((a, b) -> Long.compare(b.getValue().records, a.getValue().records))
         .limit(REPORTED_KEYS)
-        .forEach(key -> message.add(key.getValue().partition, key.getKey(), key.getValue().records));
+        .forEach(
+            key -> message.add(key.getValue().partition, key.getKey(), key.getValue().records));
   }
 }

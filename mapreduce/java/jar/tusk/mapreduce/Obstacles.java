@@ -55,8 +55,8 @@ final class Obstacles {
       }
     }
     // ObjectInputStream would look for the job's classes in the class loader of Hadoop's.
-    boolean shufflesOwnClasses = isOwn(job.getMapOutputKeyClass())
-        || isOwn(job.getMapOutputValueClass());
+    boolean shufflesOwnClasses =
+        isOwn(job.getMapOutputKeyClass()) || isOwn(job.getMapOutputValueClass());
     if (shufflesOwnClasses && job.get("io.serializations", "").contains("JavaSerialization")) {
       return "it uses JavaSerialization for its own classes";
     }

@@ -13,12 +13,15 @@ import org.apache.hadoop.fs.FileUtil;
 import org.apache.hadoop.mapreduce.JobID;
 import org.apache.hadoop.security.UserGroupInformation;
 import org.apache.hadoop.util.ClassUtil;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One YARN application, whose driver is the process tusk-java beside this JVM. The two share the
  * folder that mapreduce/server/session_folder.h describes.
  */
 final class Session {
+  private static final Logger LOG = LoggerFactory.getLogger(Session.class);
   private static final String DRIVER_ERROR = "the driver ";
 
   private final String user;
@@ -45,6 +48,7 @@ final class Session {
       link = new DriverLink(driver, this::whyGone);
       application = link.ask("hello").text();
       pageUrl = link.ask("page").text();
+      LOG.info("Submitted application {}", application); // Workflow tools look for this line.
     } catch (IOException e) {
       FileUtil.fullyDelete(folder.toFile());
       throw e;

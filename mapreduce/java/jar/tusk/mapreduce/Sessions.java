@@ -27,8 +27,8 @@ final class Sessions {
   static {
     // A program may submit a job and end. Its output is committed here, so the JVM waits for that,
     // and does so before Hadoop closes its file systems.
-    ShutdownHookManager.get().addShutdownHook(
-        Sessions::closeAll, FileSystem.SHUTDOWN_HOOK_PRIORITY + 1, Integer.MAX_VALUE, TimeUnit.DAYS);
+    ShutdownHookManager.get().addShutdownHook(Sessions::closeAll,
+        FileSystem.SHUTDOWN_HOOK_PRIORITY + 1, Integer.MAX_VALUE, TimeUnit.DAYS);
   }
 
   private Sessions() {}

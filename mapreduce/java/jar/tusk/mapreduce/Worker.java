@@ -19,8 +19,8 @@ public final class Worker {
   private Worker() {}
 
   public static void main(String[] args) throws IOException {
-    Channel runner =
-        new Channel(new FileInputStream(FileDescriptor.in), new FileOutputStream(FileDescriptor.in));
+    Channel runner = new Channel(
+        new FileInputStream(FileDescriptor.in), new FileOutputStream(FileDescriptor.in));
     System.setIn(new ByteArrayInputStream(new byte[0]));
     JobFiles files = null;
     try {

@@ -34,8 +34,8 @@ final class WorkerCommand {
       String value = variable.getValue().replace("\\", "\\\\").replace("\"", "\\\"");
       command.append("export " + variable.getKey() + "=\"" + value + "\"\n");
     }
-    String adminKey = isMap ? MRJobConfig.MAPRED_MAP_ADMIN_JAVA_OPTS
-                            : MRJobConfig.MAPRED_REDUCE_ADMIN_JAVA_OPTS;
+    String adminKey =
+        isMap ? MRJobConfig.MAPRED_MAP_ADMIN_JAVA_OPTS : MRJobConfig.MAPRED_REDUCE_ADMIN_JAVA_OPTS;
     String options = job.get(adminKey, "") + " " + job.getTaskJavaOpts(type);
     options = options.replace("@taskid@", "task").replace("<LOG_DIR>", "${LOG_DIRS%%,*}");
     options = options.replace("<ADD_OPENS>", "--add-opens=java.base/java.lang=ALL-UNNAMED");
@@ -52,8 +52,8 @@ final class WorkerCommand {
   private static Map<String, String> variables(JobConf job, boolean isMap) {
     String ofPhase = isMap ? JobConf.MAPRED_MAP_TASK_ENV : JobConf.MAPRED_REDUCE_TASK_ENV;
     Map<String, String> variables = new TreeMap<>();
-    String[] keys = {MRJobConfig.MAPRED_ADMIN_USER_ENV,
-        job.get(ofPhase) == null ? "mapred.child.env" : ofPhase};
+    String[] keys = {
+        MRJobConfig.MAPRED_ADMIN_USER_ENV, job.get(ofPhase) == null ? "mapred.child.env" : ofPhase};
     for (String key : keys) {
       for (String assignment : job.get(key, "").split(",(?=\\s*\\w+=)")) {
         String[] parts = assignment.trim().split("=", 2);
