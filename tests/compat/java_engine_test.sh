@@ -46,11 +46,11 @@ echo "in an archive" >packed
 tar -czf more.tgz packed
 python3 -m zipfile -c library.jar packed
 commands /surroundings static static static pid pid pid 'file notes' 'file more/packed' 'resource packed' 'variable COLOUR' \
-  'leave-open /left-open'
+  'leave-open /left-open' 'system-resource stop-words'
 run Probe -files notes -archives more.tgz#more -libjars library.jar -D tusk.runner.count=1 \
   -D mapreduce.map.env=COLOUR=red -D mapreduce.map.java.opts=-DCOLOUR=blue wait /seen /surroundings >/dev/null
 expect_equal "$(answers /seen/1 | grep -v ^pid | uniq -c | xargs)" \
-  "1 file in a file 1 file in an archive 1 leave-open 1 resource true 3 static 1 null 1 variable red blue"
+  "1 file in a file 1 file in an archive 1 leave-open 1 resource true 3 static 1 null 1 system-resource true 1 variable red blue"
 expect_equal "$(answers /seen/1 | grep ^pid | uniq | wc -l)" 1 "JVMs"
 expect_equal "$(hdfs dfs -cat /left-open)" open
 
@@ -59,6 +59,13 @@ commands /plain plain
 run Probe submit /submitted /plain
 expect_equal "$(answers /submitted/1)" "plain "
 expect_contains "$(run Probe kill /killed /plain)" KILLED
+commands /stuck "await $scratch/never"
+run Probe wait /ended /stuck >ends &
+job=$!
+eventually 90 test -s never.pid
+mapred job -kill "$(grep -o -m 1 'job_[0-9_]*' log)" >/dev/null
+wait "$job"
+expect_contains "$(cat ends)" KILLED
 # The queue ends the job before it has cost Hadoop's JVMs.
 expect_failure hadoop jar "$test_jar" Probe -D mapreduce.task.profile=true -D mapreduce.job.queuename=a..b wait /profiled /plain
 expect_contains "$failure" "This job runs on Hadoop's own engine, because it sets mapreduce.task.profile."
@@ -67,7 +74,6 @@ echo "An exception names its class, line and input, and the next job goes on"
 injects_faults
 commands /bad 'number seven'
 commands /exiting exit-once
-commands /stuck "await $scratch/never"
 run Probe -D mapreduce.map.maxattempts=2 wait /failures /bad /exiting >ends
 expect_contains "$(sed -n 1p ends)" 'java.lang.NumberFormatException: For input string: "seven", at Probe$Obey.answer(Probe.java:'
 expect_contains "$(sed -n 1p ends)" "/bad:0+"

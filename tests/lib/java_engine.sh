@@ -8,7 +8,7 @@ has_java_mapreduce() { command -v java >/dev/null && [ -e "$java_cache/complete"
 # The tests of one run of ./check share both.
 install_java_engine() {
   local shared=${TUSK_CHECK_DIR:-$scratch}/java
-  export HADOOP_HOME=$shared/hadoop
+  export HADOOP_HOME=$shared/hadoop+jars  # Versions have a plus sign too, which URLs take for a space.
   test_jar=$shared/jobs.jar
   mkdir -p "$shared"
   chmod go+x "${shared%/*}"  # Other accounts run jobs too.
@@ -27,5 +27,6 @@ build_java_engine() {  # FOLDER
   tusk install hadoop --dir "$HADOOP_HOME" --repository "file://$1/mirror" >/dev/null
   mkdir -p "$1/classes"
   java com.sun.tools.javac.Main -nowarn -proc:none -cp "$(printf %s: "$java_cache"/*.jar)" -d "$1/classes" "$sources"/tests/compat/java_engine/*.java
+  echo the >"$1/classes/stop-words"
   python3 -m zipfile -c "$test_jar" "$1"/classes/*
 }

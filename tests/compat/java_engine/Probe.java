@@ -44,6 +44,8 @@ public class Probe extends Configured implements Tool {
           return Files.readAllLines(Paths.get(words[1])).get(0);
         case "resource":
           return Obey.class.getClassLoader().getResource(words[1]) != null;
+        case "system-resource":
+          return ClassLoader.getSystemResource(words[1]) != null;
         case "variable":
           return System.getenv(words[1]) + " " + System.getProperty(words[1]);
         case "leave-open":

@@ -18,6 +18,15 @@ final class DriverLink {
   private int lastNumber;
   private boolean isGone;
 
+  /** The job, or its whole application, was killed. */
+  static final class CancelledException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    CancelledException(String message) {
+      super(message);
+    }
+  }
+
   /** A request that has been sent. */
   final class Call {
     private final String number;
@@ -37,7 +46,9 @@ final class DriverLink {
             return answer;
           }
           if (kind.equals("error")) {
-            throw new IOException(answer.text());
+            String text = answer.text();
+            boolean isCancelled = answer.hasMore() && answer.text().equals("CANCELLED");
+            throw isCancelled ? new CancelledException(text) : new IOException(text);
           }
           listener.accept(kind, answer);
         }

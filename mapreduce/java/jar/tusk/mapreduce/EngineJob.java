@@ -101,6 +101,9 @@ final class EngineJob {
       if (request != null) {
         startUnlessKilled(request).await(reports::take);
       }
+    } catch (DriverLink.CancelledException e) {
+      noteKill();
+      throw e;
     }
   }
 
@@ -126,6 +129,10 @@ final class EngineJob {
     } catch (IOException e) {
       LOG.warn("The files of {} stay in {}: {}", id, folder, e.toString());
     }
+  }
+
+  private synchronized void noteKill() {
+    isKilled = true;
   }
 
   private synchronized boolean wasKilled() {

@@ -13,6 +13,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Paths;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
@@ -31,12 +32,14 @@ import org.apache.hadoop.util.RunJar;
  *
  * <pre>
  *   JOB/linked/    what a NodeManager would put into a task's working directory
+ *   JOB/resources/ the files of the job's jar that are no classes
  *   JOB/shared/    the tasks' mapreduce.job.local.dir
  *   JOB/staging    the URI of the job's staging folder; it is written when all else is there
  * </pre>
  */
 final class JobFiles {
   private static final String STAGING = "staging";
+  private static final Pattern RESOURCES = Pattern.compile("(?!META-INF/).*(?<!\\.class|\\.jar)");
   private static final File ALL_JOBS = new File(System.getenv("TUSK_JAVA_JOBS"));
   private static final File WORKING_DIRECTORY = new File("").getAbsoluteFile();
 
@@ -60,6 +63,7 @@ final class JobFiles {
         deleteEndedJobs(dfs);
         FileUtil.fullyDelete(folder);
         Files.createDirectories(linked.toPath());
+        Files.createDirectories(resourceFolder().toPath());
         Files.createDirectories(sharedFolder().toPath());
         fetch(
             dfs, dfs.getFileStatus(JobSubmissionFiles.getJobConfPath(phase.folder)), configuration);
@@ -93,10 +97,26 @@ final class JobFiles {
   /** Removes all that the task before has left there. */
   void linkIntoWorkingDirectory() throws IOException {
     FileUtil.fullyDeleteContents(WORKING_DIRECTORY);
-    for (File file : FileUtil.listFiles(linked)) {
-      Files.createSymbolicLink(Paths.get(file.getName()), file.toPath());
-    }
+    linkAll(linked, WORKING_DIRECTORY);
+    // Programs also ask the system class loader for these files. Its path must have no class of theirs.
+    File systemResources = new File(Worker.RESOURCE_FOLDER);
+    linkAll(linked, systemResources);
+    linkAll(resourceFolder(), systemResources);
     Files.createDirectories(Paths.get(Worker.TEMP_FOLDER));
+  }
+
+  private File resourceFolder() {
+    return new File(folder, "resources");
+  }
+
+  private static void linkAll(File from, File into) throws IOException {
+    Files.createDirectories(into.toPath());
+    for (File file : FileUtil.listFiles(from)) {
+      File link = new File(into, file.getName());
+      if (!link.exists()) {
+        Files.createSymbolicLink(link.toPath(), file.toPath());
+      }
+    }
   }
 
   /** The client deletes a job's staging folder when the job has ended. */
@@ -126,6 +146,7 @@ final class JobFiles {
       File jar = new File(unpacked, MRJobConfig.JOB_JAR);
       fetch(new Path(conf.getJar()), jar);
       RunJar.unJar(jar, unpacked, conf.getJarUnpackPattern());
+      RunJar.unJar(jar, resourceFolder(), RESOURCES);
     }
     for (URI uri : orNone(JobContextImpl.getCacheArchives(conf))) {
       File archive = new File(folder, pathOf(uri).getName());

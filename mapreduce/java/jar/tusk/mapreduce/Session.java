@@ -3,16 +3,15 @@ package tusk.mapreduce;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.Paths;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.apache.hadoop.fs.FileUtil;
 import org.apache.hadoop.mapreduce.JobID;
 import org.apache.hadoop.security.UserGroupInformation;
-import org.apache.hadoop.util.ClassUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,8 +59,10 @@ final class Session {
     settings.forEach((key, value) -> text.append(key + '=' + value + '\0'));
     Files.write(folder.resolve("settings"), text.toString().getBytes(UTF_8));
     Path shipped = Files.createDirectory(folder.resolve("shipped"));
-    Path jar = Paths.get(ClassUtil.findContainingJar(Session.class));
-    Files.copy(jar, shipped.resolve(".tusk-java.jar"));
+    try (InputStream jar =
+             Session.class.getProtectionDomain().getCodeSource().getLocation().openStream()) {
+      Files.copy(jar, shipped.resolve(".tusk-java.jar"));
+    }
   }
 
   private Process startDriver() throws IOException {
@@ -88,7 +89,7 @@ final class Session {
       for (String line : log.split("\n")) {
         String[] words = line.split(" ", 6); // They are date, time, level, program, place and text.
         if (words.length == 6 && words[2].equals("E") && words[5].startsWith(DRIVER_ERROR)) {
-          reason = words[5];
+          reason = "Tusk's engine: " + words[5];
         }
       }
     } catch (IOException e) {

@@ -12,6 +12,7 @@ import java.io.IOException;
  * other. The runner kills it when a task has failed, or when it says that it cannot be used again.
  */
 public final class Worker {
+  static final String RESOURCE_FOLDER = ".resources";
   static final String TEMP_FOLDER = "tmp";
   // Hadoop's caches keep the classes of every task, so memory grows with their number.
   private static final int MOST_TASKS = 200;

@@ -43,8 +43,10 @@ final class WorkerCommand {
       options = "-XX:+UseSerialGC " + options;
     }
     String level = "-Dtusk.log.level=" + MRApps.getChildLogLevel(job, isMap);
+    command.append("mkdir " + Worker.RESOURCE_FOLDER + "\n"); // Java ignores a missing folder.
     command.append(String.join(" ", "exec \"$JAVA_HOME/bin/java\"", OWN_OPTIONS, level,
-        options.replace('\n', ' '), "-cp \"$TUSK_JAVA_CLASS_PATH\"", Worker.class.getName()));
+        options.replace('\n', ' '), "-cp \"$TUSK_JAVA_CLASS_PATH:" + Worker.RESOURCE_FOLDER + "\"",
+        Worker.class.getName()));
     return command.toString();
   }
 
