@@ -189,6 +189,27 @@ WITH RECURSIVE e AS (SELECT 1 n UNION ALL SELECT n + 1 FROM e WHERE n < 3) SELEC
 --> 2
 --> 3
 
+-- A query of WITH reads a later one, which hides a table of its name
+CREATE TEMPORARY TABLE later AS SELECT 1 n;
+WITH early AS (SELECT n + 1 n FROM later), later AS (SELECT n + 10 n FROM later) SELECT * FROM early;
+--> 12
+WITH a AS (SELECT * FROM b), b AS (SELECT * FROM a) SELECT * FROM a;
+--> FAILED: ...a -> b -> a...
+WITH a AS (WITH b AS (SELECT 3 n) SELECT * FROM b), b AS (SELECT * FROM a) SELECT * FROM b;
+--> 3
+DROP TABLE later;
+
+-- Columns by a pattern
+SET hive.support.quoted.identifiers=none;
+SELECT `(id)?+.+`, `ID` + 1, t.`n.*` FROM (SELECT 1 id, 'a' name, 5 pay) t;
+--> a|5|2|a
+SELECT `x.*` FROM (SELECT 1 id) t;
+--> FAILED: ...`x.*`...
+CREATE VIEW by_pattern AS SELECT `i.` FROM (SELECT 1 id) t;
+--> FAILED: A pattern of columns in a stored view is not supported...
+SET hive.support.quoted.identifiers=column; SELECT `i.` FROM (SELECT 1 id, 2 `i.`) t;
+--> 2
+
 -- Dropping partitions
 ALTER TABLE logs DROP PARTITION (y > 999); SHOW PARTITIONS logs; SELECT count(*) FROM logs; !echo logs/*/*;
 --> 0

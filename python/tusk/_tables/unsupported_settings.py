@@ -90,7 +90,7 @@ OF_HADOOP = {
     "hive.parquet.timestamp.skip.conversion": Rule("true", "reading parquet timestamp in hive"),
     "hive.security.authorization.enabled": Rule("false", "tables in hive"),
     "hive.serialization.decode.binary.as.base64": Rule("true", "reading hive-text binary"),
-    "hive.support.quoted.identifiers": Rule("column", "quoted names in hive"),
+    "hive.support.quoted.identifiers": Rule("column none", "quoted names in hive"),
     "ignoredPathSegmentRegex": Rule("^[._]", "reading files"),
     "json.binary.format": Rule("base64", "reading hive-json binary, writing hive-json binary"),
     "mapred.input.pathFilter.class": Rule("", "reading files"),

@@ -175,6 +175,8 @@ class Resolver:
                 columns = self.scope.starred(Name(item.table))
                 flags = "" if self.settings.is_on("caseSensitive") else "(?i)"
                 names = set(java_regex.matching((field.name for field in columns), flags + item.regex))
+                if not names and self.settings.is_hive:
+                    raise analysis_error("", f"No column matches the pattern {quoted(item.regex)}.")
                 found += [tree.Resolved(reference(field)) for field in columns if field.name in names]
             elif isinstance(item, tree.Star):
                 found += self._starred(item)

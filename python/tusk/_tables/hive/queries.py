@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+import graphlib
 from typing import Any
 
 from pyspark.sql import types as T
@@ -56,7 +57,37 @@ def _keeping_end_of_month(add_months: tree.Call) -> Syntax:
     return tree.call("when", is_last_day, tree.call("last_day", add_months), add_months)
 
 
+def _names_from_outside(part: Any) -> set[str]:
+    """Returns, in lower case, the tables that a part of a query reads and does not define itself."""
+    if isinstance(part, Q.Table):
+        return {".".join(part.parts).lower()}
+    members = list(vars(part).values()) if dataclasses.is_dataclass(part) else part
+    if not isinstance(members, (list, tuple)):
+        return set()
+    names = {name for member in members for name in _names_from_outside(member)}
+    own = part.common_tables if isinstance(part, Q.Query) else ()
+    return names - {table.name.lower() for table in own}
+
+
+def _in_order_of_use(tables: list[Q.CommonTable]) -> list[Q.CommonTable]:
+    """In Hive, a query of WITH may read one that is defined after it."""
+    by_name = {table.name.lower(): table for table in tables}
+    if len(by_name) < len(tables):
+        raise analysis_error("", "WITH defines a name twice. Rename one of these queries.")
+    others_read = {name: _names_from_outside(table.query) - {name} for name, table in by_name.items()}
+    graph = {name: sorted(others & by_name.keys()) for name, others in others_read.items()}
+    try:
+        return [by_name[name] for name in graphlib.TopologicalSorter(graph).static_order()]
+    except graphlib.CycleError as failure:
+        circle = " -> ".join(failure.args[1])
+        text = f"The queries of WITH read each other: {circle}. If a table is meant, name its database too."
+        raise analysis_error("", text) from None
+
+
 class HiveQueryParser(QueryParser):
+    def common_tables(self) -> list[Q.CommonTable]:
+        return _in_order_of_use(super().common_tables())
+
     def data_type(self) -> T.DataType:
         return D.DOUBLE if self.accept("DOUBLE PRECISION") else super().data_type()
 

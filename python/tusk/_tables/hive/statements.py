@@ -17,9 +17,9 @@ from tusk._tables.formats.invalid_bytes import replaced_text
 from tusk._tables.hive import reports
 from tusk._tables.hive.alterations import Alterations
 from tusk._tables.hive.indexes import Indexes
-from tusk._tables.hive.macros import Macros
+from tusk._tables.hive.patterns import Patterns
 from tusk._tables.hive.session import HiveSession
-from tusk._tables.hive.values import line_of
+from tusk._tables.hive.values import cells_of, line_of
 from tusk._tables.hive.writes import Writes
 from tusk._tables.syntax import query_tree as Q
 from tusk._tables.syntax import tree
@@ -35,6 +35,7 @@ _USES = {  # As unsupported_settings.py names them.
 class Result(NamedTuple):
     header: Sequence[str] = ()
     lines: Iterable[str] = ()  # A query runs while they are read.
+    rows: Iterable[Sequence[str | None]] | None = None  # A query's values, to be read instead of its lines.
 
 
 @as_statement_failure()
@@ -45,7 +46,7 @@ def run_statement(session: HiveSession, text: str) -> Result:
     return _HiveStatements(session, text).result() or Result()
 
 
-class _HiveStatements(Macros, Alterations, Writes, Indexes, Statements):
+class _HiveStatements(Patterns, Alterations, Writes, Indexes, Statements):
     def result(self) -> Result | None:
         methods = {
             "CREATE INDEX": self.create_index,
@@ -80,8 +81,10 @@ class _HiveStatements(Macros, Alterations, Writes, Indexes, Statements):
 
     def _result_of(self, frame: Frame, header: Sequence[str]) -> Result:
         zone = self.session.settings.zone
-        lines = (line_of(row, frame.schema, zone) for row in self.session.each_row(frame))
-        return Result(header, map(replaced_text, lines))
+        rows = self.session.each_row(frame)
+        lines = (line_of(row, frame.schema, zone) for row in rows)
+        cells = ([cell and replaced_text(cell) for cell in cells_of(row, frame.schema, zone)] for row in rows)
+        return Result(header, map(replaced_text, lines), cells)
 
     def _query_result(self) -> Result:
         query = self.query()

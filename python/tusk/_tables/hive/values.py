@@ -27,13 +27,17 @@ def _json(value: Any, kind: T.DataType, zone: datetime.tzinfo) -> str:
     return json.dumps(text, ensure_ascii=False) if isinstance(kind, (T.StringType, *D.DATETIMES)) else text
 
 
-def line_of(row: tuple, schema: T.StructType, zone: datetime.tzinfo, null: str = "NULL", separator: str = "\t") -> str:
-    def text(value: Any, kind: T.DataType) -> str:
+def cells_of(row: tuple, schema: T.StructType, zone: datetime.tzinfo) -> list[str | None]:
+    def text(value: Any, kind: T.DataType) -> str | None:
         if value is None:
-            return null
+            return None
         return _json(value, kind, zone) if isinstance(kind, D.NESTED) else hive_text(value, kind, zone)
 
-    return separator.join(text(value, field.dataType) for value, field in zip(row, schema))
+    return [text(value, field.dataType) for value, field in zip(row, schema)]
+
+
+def line_of(row: tuple, schema: T.StructType, zone: datetime.tzinfo, null: str = "NULL", separator: str = "\t") -> str:
+    return separator.join(null if cell is None else cell for cell in cells_of(row, schema, zone))
 
 
 class LenientAssignment(Assignment):
