@@ -242,6 +242,11 @@
     <description>Whether containers above a user's or queue's share are taken back when others wait. Hadoop: false.</description>
   </property>
   <property>
+    <name>tusk.scheduler.accept-any-queue</name>
+    <value>false</value>
+    <description>Whether an application may name any queue while `default` is the only one, and runs there. `tusk cluster start` sets it for your own cluster.</description>
+  </property>
+  <property>
     <name>tusk.scheduler.wait-before-preemption</name>
     <value>2s</value>
     <description>How long a user below their share waits before containers of others are asked back.</description>

@@ -255,6 +255,12 @@ inline constexpr DurationKey kWaitBeforeKill{
     .fallback = 5s,
     .min = Duration(0),
     .doc = "How long a master has to give a container back before it is killed. Hadoop: 15 s."};
+inline constexpr BoolKey kAcceptAnyQueue{
+    .name = "tusk.scheduler.accept-any-queue",
+    .fallback = false,
+    .doc =
+        "Whether an application may name any queue while `default` is the only one, and runs "
+        "there. `tusk cluster start` sets it for your own cluster."};
 inline constexpr DoubleKey kMasterShare{
     .name = "yarn.scheduler.capacity.maximum-am-resource-percent",
     .fallback = 0.5,
@@ -352,6 +358,7 @@ inline constexpr KeyRef kYarnKeys[] = {
     &kNodeLocalityDelay,
     &kRackLocalityDelay,
     &kPreemptionEnabled,
+    &kAcceptAnyQueue,
     &kWaitBeforePreemption,
     &kWaitBeforeKill,
     &kMasterShare,

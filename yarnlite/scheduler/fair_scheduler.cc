@@ -69,7 +69,8 @@ Status FairScheduler::SetQueues(const QueueConfig& config) {
 }
 
 StatusOr<std::string> FairScheduler::Admit(const User& user, const std::string& queue) const {
-  const std::string name = Queues().Map(user, queue);
+  const bool takes_any_name = options_.accepts_any_queue && Queues().HasOnlyDefault();
+  const std::string name = takes_any_name ? "default" : Queues().Map(user, queue);
   const Account* leaf = tree_.FindQueue(name);
   const std::string advice = " (`yarn queue -list all` shows the queues)";
   if (leaf == nullptr)

@@ -368,5 +368,15 @@ TEST_F(FairSchedulerTest, OnlyTheDefaultQueueExists) {
   EXPECT_THAT(scheduler_.Admit({}, "prod"), MessageContains("unknown queue: prod"));
 }
 
+TEST_F(FairSchedulerTest, AnyNameCanMeanTheDefaultQueueUntilThereAreOthers) {
+  FairScheduler scheduler({.accepts_any_queue = true});
+  EXPECT_EQ(scheduler.Admit({}, "prod").value_or(""), "default");
+  QueueConfig two;
+  two.queues["root"].children.emplace_back("root.lab");
+  two.queues["root.lab"] = {};
+  ASSERT_OK(scheduler.SetQueues(two));
+  EXPECT_THAT(scheduler.Admit({}, "prod"), MessageContains("unknown queue: prod"));
+}
+
 }  // namespace
 }  // namespace tusk::yarnlite

@@ -79,6 +79,7 @@ struct QueueConfig {
   // The path of the queue that `name` means: a path, a path without "root.", or a last part that
   // only one queue has.
   std::optional<std::string> PathOf(const std::string& name) const;
+  bool HasOnlyDefault() const { return queues.size() == 2 && queues.contains("root.default"); }
   // The name of the queue for an application that `user` submits to `asked`.
   std::string Map(const User& user, const std::string& asked) const;
 };

@@ -35,7 +35,8 @@ struct SchedulerOptions {
   Duration wait_before_preemption = std::chrono::seconds(2);  // Of a user below their share.
   Duration wait_before_kill = std::chrono::seconds(5);        // From a victim's announcement.
   QueueConfig queues;                                         // The queues at the start.
-  int64_t epoch = 0;  // Stands in the bits from 40 up of every new container's id.
+  bool accepts_any_queue = false;  // While "default" is the only queue, any name means it.
+  int64_t epoch = 0;               // Stands in the bits from 40 up of every new container's id.
 };
 
 // An attempt enters a queue; its master is granted like any other container, unless it is

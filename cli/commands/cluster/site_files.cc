@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <variant>
 
+#include "cli/commands/cluster/default_cluster.h"
 #include "cli/commands/cluster/sheet_user.h"
 #include "common/base/hex.h"
 #include "common/base/random.h"
@@ -16,6 +17,7 @@
 #include "common/config/namenode_keys.h"
 #include "common/config/security_keys.h"
 #include "common/config/site_protections.h"
+#include "common/config/yarn_keys.h"
 #include "common/daemon/reach.h"
 #include "common/io/directory_mode.h"
 #include "common/io/env.h"
@@ -325,6 +327,9 @@ std::map<std::string, std::string> SiteFiles(const ClusterOptions& options) {
   for (const auto& [key, value] : layout) files[SiteFileOf(key)].Set(key, value);
   for (const auto& [key, value] : SecurityKeys(options, layout))
     files[SiteFileOf(key)].Set(key, value);
+  // A lab sheet names a queue of its course's cluster.
+  if (options.dir == OwnClusterDir())
+    files["yarn-site.xml"].Set(keys::kAcceptAnyQueue.name, "true");
   for (const auto& [key, value] : options.overrides) {
     const std::string name(CurrentKeyName(key));
     files[SiteFileOf(name)].Set(name, value);

@@ -159,6 +159,7 @@ StatusOr<ResourceManagerServerOptions> ResourceManagerServerOptions::FromConfigu
   ASSIGN_OR_RETURN(const QueueFileContents queues, options.queue_file->Read());
   options.scheduler.queues = queues.queues;
   options.scheduler.counts_vcores = queues.counts_vcores;
+  ASSIGN_OR_RETURN(options.scheduler.accepts_any_queue, conf.Get(keys::kAcceptAnyQueue));
   ASSIGN_OR_RETURN(options.scheduler.preempts, conf.Get(keys::kPreemptionEnabled));
   ASSIGN_OR_RETURN(options.scheduler.wait_before_preemption, conf.Get(keys::kWaitBeforePreemption));
   ASSIGN_OR_RETURN(options.scheduler.wait_before_kill, conf.Get(keys::kWaitBeforeKill));
