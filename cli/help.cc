@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::pair<std::string_view, std::string_view> kHelpSections[] = {
     {"Start here", "lab,cluster,dfs,doctor"},
-    {"Run a program", "submit,pyspark,sql,hive,mapred streaming,jar,job run"},
+    {"Run a program", "submit,pyspark,sql,hive,beeline,mapred streaming,jar,job run"},
     {"Watch, break and compare",
      "pages,yarn application,yarn logs,yarn top,mapred job,fsck,chaos,bench modes,bench skew"},
     {"Set up", "install,uninstall,isolate,kernel,classpath,envvars,prefix"},

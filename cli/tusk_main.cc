@@ -76,7 +76,7 @@ Caller CalledAs(const char* argv0) {
   const std::string name = std::filesystem::path(argv0).filename();
   if (name == "yarn" || name == "mapred") return {name, name};
   if (name == "hdfs" || name == "hadoop") return {name, ""};
-  if (name == "hive") return {name, "", {"hive"}};
+  if (name == "hive" || name == "beeline") return {name, "", {name}};
   if (name.ends_with("-daemon.sh")) return {name, "", {"--daemon"}};
   for (const std::string action : {"start", "stop"}) {
     for (const std::string group : {"dfs", "yarn", "all"}) {

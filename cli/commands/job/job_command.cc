@@ -89,6 +89,8 @@ void AddJobCommands(CommandTable* table) {
               /*generic_options=*/false});
   table->Add(
       {"hive", "runs HiveQL statements on tusk sql", &RunPythonCommand, /*generic_options=*/false});
+  table->Add({"beeline", "hive with Beeline's options and output", &RunPythonCommand,
+              /*generic_options=*/false});
   for (const auto& [name, summary] : kSetupCommands) {
     table->Add({name, summary, &RunPythonCommand, /*generic_options=*/false,
                 /*reads_configuration=*/false});

@@ -39,7 +39,8 @@ int RunPythonCommand(Invocation& invocation) {
   }
   words.insert(words.end(), invocation.args.begin(), invocation.args.end());
   // A Python program uses the default cluster only if it asks for yarn. Hive always uses it.
-  const bool uses_cluster = !invocation.conf_is_default || command == "hive";
+  const bool uses_cluster =
+      !invocation.conf_is_default || command == "hive" || command == "beeline";
   // A login brings its own configuration, and warns if the user has set this variable.
   if (!invocation.conf_dir.empty() && uses_cluster && command != "login") {
     ::setenv("TUSK_CONF_DIR", invocation.conf_dir.c_str(), 1);

@@ -23,10 +23,10 @@ _TWO_WAREHOUSES = (
     f"warning: using the tables of {_PRIVATE_WAREHOUSE} in your home, not those of {_SHARED_WAREHOUSE}: "
     "choose with --hiveconf hive.metastore.warehouse.dir=DIR"
 )
-_NOTICE = "This is not Apache Hive: Tusk runs HiveQL on its own SQL engine. Its manual's hive.md lists the differences."
+NOTICE = "This is not Apache Hive: Tusk runs HiveQL on its own SQL engine. Its manual's hive.md lists the differences."
 
 
-def _assignment(text: str) -> list[str]:
+def assignment(text: str) -> list[str]:
     if "=" not in text:
         raise argparse.ArgumentTypeError(f"expected NAME=VALUE, not {text!r}")
     return text.split("=", 1)
@@ -40,11 +40,11 @@ class _PrintVersion(argparse.Action):
     def __call__(self, parser: argparse.ArgumentParser, *unused: Any) -> NoReturn:  # type: ignore[override]
         version = subprocess.check_output([os.path.join(home(), "bin/tusk"), "version"], text=True)
         print(version.splitlines()[0])
-        print(_NOTICE)
+        print(NOTICE)
         parser.exit()
 
 
-class _HiveParser(Parser):
+class HiveParser(Parser):
     def add_argument(self, *names: str, **details: Any) -> argparse.Action:
         if "--version" in names:
             details["action"] = _PrintVersion
@@ -52,13 +52,13 @@ class _HiveParser(Parser):
 
 
 def parser() -> Parser:
-    found = _HiveParser("hive", "Runs HiveQL on Tusk's SQL engine. Without -e or -f it is a prompt.")
+    found = HiveParser("hive", "Runs HiveQL on Tusk's SQL engine. Without -e or -f it is a prompt.")
     source = found.add_mutually_exclusive_group()
     source.add_argument("-e", metavar="SQL", help="run these statements")
     source.add_argument("-f", metavar="FILE", help="run the statements in this file")
     found.add_argument("-i", metavar="FILE", action="append", default=[], help="run this file first, not ~/.hiverc")
     found.add_argument("--database", "-database", metavar="NAME", help="begin in this database")
-    assignments: dict[str, Any] = dict(metavar="NAME=VALUE", action="append", default=[], type=_assignment)
+    assignments: dict[str, Any] = dict(metavar="NAME=VALUE", action="append", default=[], type=assignment)
     found.add_argument("--hiveconf", "-hiveconf", help="set a key, also for ${hiveconf:NAME}", **assignments)
     found.add_argument("--hivevar", "-hivevar", "--define", "-d", help="set ${NAME}", **assignments)
     found.add_argument("--silent", "-S", action="store_true", help="print only rows, warnings and errors")
@@ -88,7 +88,7 @@ def _default_warehouse(context: Any) -> str:
     return _PRIVATE_WAREHOUSE if is_secure and not has_shared else _SHARED_WAREHOUSE
 
 
-def _start_session(warehouse: str | None) -> Any:
+def start_session(warehouse: str | None) -> Any:
     from tusk._tables.hadoop_keys import HadoopKeys
     from tusk._tables.start import start
     from tusk.sql import SparkSession
@@ -112,8 +112,8 @@ def run(given: argparse.Namespace) -> int:
         first.insert(0, (f"USE `{given.database.replace('`', '``')}`", "--database"))
     script = given.e if given.f is None else read_script(given.f)
     if not given.silent:
-        print(_NOTICE, file=sys.stderr)
-    session = _start_session(dict(given.hiveconf).get("hive.metastore.warehouse.dir"))
+        print(NOTICE, file=sys.stderr)
+    session = start_session(dict(given.hiveconf).get("hive.metastore.warehouse.dir"))
     from tusk._commands.hive_shell import Shell  # It needs the packages that the session has found.
 
     for key, value in given.hiveconf:

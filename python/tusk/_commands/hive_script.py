@@ -11,6 +11,7 @@ _GAP = re.compile(rf"(?:[\s;]|{_COMMENT})*", re.DOTALL)
 _STATEMENT = re.compile(rf"""(?:{_COMMENT}|{_QUOTED}|(?!/\*[^+])[^;'"`])*""", re.DOTALL)
 # In these, /* is a wildcard and -- begins an option.
 _SHELL_COMMAND = re.compile(rf"(?:!|(?:dfs|set|add|source)\b)(?:{_QUOTED}|\\;|[^;])*", re.IGNORECASE)
+_LINE_COMMAND = re.compile(r"![^\n]*")
 
 
 class Command(NamedTuple):
@@ -19,7 +20,8 @@ class Command(NamedTuple):
     is_complete: bool  # Only the last one can lack its semicolon.
 
 
-def commands(script: str) -> list[Command]:
+def commands(script: str, has_line_commands: bool = False) -> list[Command]:
+    """With `has_line_commands`, what begins with ! ends with its line, as in Beeline."""
     found = []
     at = counted = 0
     line = 1
@@ -27,6 +29,10 @@ def commands(script: str) -> list[Command]:
         start = gap.end()
         line += script.count("\n", counted, start)
         counted = start
+        if has_line_commands and (whole_line := _LINE_COMMAND.match(script, start)):
+            found.append(Command(whole_line[0], line, True))
+            at = whole_line.end()
+            continue
         body = _SHELL_COMMAND.match(script, start) or _STATEMENT.match(script, start)
         assert body
         is_complete = script.startswith(";", body.end())

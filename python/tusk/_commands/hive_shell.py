@@ -11,6 +11,7 @@ import signal
 import subprocess
 import sys
 import time
+from collections.abc import Callable, Sequence
 
 from tusk._commands.hive_script import commands
 from tusk._commands.sql import read_script
@@ -25,12 +26,16 @@ from tusk._tables.hive.statements import run_statement
 _BUILT_IN_JARS = re.compile(r"(?i)hcatalog|hive-contrib|serde|opencsv")
 
 
-def _call(words: list[str], name: str) -> None:
+def call(words: list[str], name: str) -> None:
     if code := subprocess.call(words, stdin=None if sys.stdin.isatty() else subprocess.DEVNULL):
         raise ValueError(f"{name} exited with code {code}.")
 
 
 class Shell:
+    _ERROR_WORD = "FAILED"
+    _ERROR_CODE = 1
+    _HAS_LINE_COMMANDS = False
+
     def __init__(self, session: HiveSession, is_silent: bool, echoes: bool) -> None:
         self._session = session
         self._conf = session.hive_conf
@@ -41,11 +46,14 @@ class Shell:
 
     def run_script(self, script: str, origin: str) -> bool:
         """Returns False if an error has stopped it."""
-        for command in commands(script):
+        for command in commands(script, self._HAS_LINE_COMMANDS):
             has_succeeded = self._run(command.text, f" (statement at {origin}:{command.line})")
-            if not has_succeeded and not self._conf.is_on("hive.cli.errors.ignore"):
+            if not has_succeeded and not self._ignores_errors():
                 return False
         return True
+
+    def _ignores_errors(self) -> bool:
+        return self._conf.is_on("hive.cli.errors.ignore")
 
     def prompt(self) -> None:
         """Goes on after an error. The exit code shows one only if the input is not a terminal."""
@@ -78,31 +86,38 @@ class Shell:
 
     def _run_complete(self, text: str) -> str:
         """Returns the command that is not complete yet."""
-        for command in commands(text):
+        for command in commands(text, self._HAS_LINE_COMMANDS):
             if not command.is_complete:
                 return command.text
             self._run(command.text, "")
         return ""
 
     def _run(self, text: str, place: str) -> bool:
-        try:
+        def run() -> None:
             if self._echoes:
                 print(text, flush=True)
             self._dispatch(self._conf.substituted(text).strip())
+
+        return self._attempt(run, place)
+
+    def _attempt(self, action: Callable[[], None], place: str) -> bool:
+        """Returns False after an error, which it prints."""
+        try:
+            action()
             sys.stdout.flush()
         except BrokenPipeError:  # The reader has seen enough, as `head` has.
             os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
             sys.exit(128 + signal.SIGPIPE)
         except Exception as failure:
-            print(f"FAILED: {one_line(failure)}{place}", file=sys.stderr)
-            self.exit_code = 1
+            print(f"{self._ERROR_WORD}: {one_line(failure)}{place}", file=sys.stderr)
+            self.exit_code = self._ERROR_CODE
             return False
         return True
 
     def _dispatch(self, text: str) -> None:
         handlers = {
             r"!?(quit|exit)$": lambda _: sys.exit(self.exit_code),
-            r"!": lambda command: _call(["/bin/sh", "-c", command], command),
+            r"!": lambda command: call(["/bin/sh", "-c", command], command),
             r"dfs\b": self._dfs,
             r"source\s": self._source,
             r"set\b": self._set,
@@ -143,7 +158,7 @@ class Shell:
         # Where nothing names a file system, the command refuses to destroy local files.
         is_named = default_file_system.is_named(context._conf, context._hadoop, self._session.conf)
         file_system = ["-fs", context._default_file_system(self._session.conf) or "file:///"] if is_named else []
-        _call([os.path.join(home(), "bin/tusk"), "dfs", *file_system, *shlex.split(arguments)], "dfs")
+        call([os.path.join(home(), "bin/tusk"), "dfs", *file_system, *shlex.split(arguments)], "dfs")
 
     def _source(self, path: str) -> None:
         if path in self._sourced:
@@ -162,11 +177,16 @@ class Shell:
         if equals:
             self._conf.set(key, value)
             return
+        lines = []
         for name in sorted(self._conf.values) if key in ("", "-v") else [key]:
             known = self._conf.get(name)
             if known is None:
                 known = self._session.context._hadoop.get(name)
-            print(f"{name} is undefined" if known is None else f"{name}={redacted(name, known)}")
+            lines.append(f"{name} is undefined" if known is None else f"{name}={redacted(name, known)}")
+        self._print_settings(lines)
+
+    def _print_settings(self, lines: Sequence[str]) -> None:
+        print(*lines, sep="\n")
 
     def _add_jars(self, paths: str) -> None:
         for name in map(os.path.basename, shlex.split(paths)):

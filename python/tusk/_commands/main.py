@@ -7,21 +7,21 @@ import code
 import contextlib
 import os
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from types import ModuleType
 
-from tusk._commands import cluster_mode, program
+from tusk._commands import cluster_mode, program, stock_spark
 from tusk._commands.downloads import local_copy
 from tusk._installation import PACKAGE
 from tusk._submit_options import DEPLOY_MODE, Parser
 from tusk.conf import ARCHIVES, FILES, SparkConf
-from tusk.errors import PySparkException, needs_spark
+from tusk.errors import PySparkException
 
 DRIVER_PYTHON = "spark.pyspark.driver.python"
 
 
 def main(words: list[str]) -> None:
-    commands = {"submit": _submit, "pyspark": _prompt, "sql": _sql, "hive": _hive, "kernel": _kernel}
+    commands = dict(submit=_submit, pyspark=_prompt, sql=_sql, hive=_hive, beeline=_beeline, kernel=_kernel)
     if words[:1] == ["run"]:  # `tusk job run` passes on what has --master.
         _run_native(words[1:])
     if words == ["doctor"]:  # `tusk doctor --job` runs this, and reads its lines.
@@ -92,7 +92,9 @@ def _submit(words: list[str]) -> None:
     )
     with _errors_as_one_line(parser):
         if given.program.endswith(".jar"):
-            raise needs_spark(f"Java code ({given.program})")
+            raise stock_spark.refusal(f"Java code ({given.program})", "spark-submit")
+        if given.program == "spark-shell":
+            raise stock_spark.refusal("The Scala prompt (spark-shell)", "spark-shell")
         conf = _settings(parser, given, os.path.basename(given.program))
         if _is_for_kubernetes(conf):
             from tusk._kubernetes import launcher
@@ -185,12 +187,21 @@ def _sql(words: list[str]) -> None:
 def _hive(words: list[str]) -> None:
     from tusk._commands import hive
 
-    parser = hive.parser()
+    _run_hive_shell(hive.parser(), hive.run, words)
+
+
+def _beeline(words: list[str]) -> None:
+    from tusk._commands import beeline
+
+    _run_hive_shell(beeline.parser(), beeline.run, words)
+
+
+def _run_hive_shell(parser: Parser, run: Callable[[argparse.Namespace], int], words: list[str]) -> None:
     given = parser.parse(words)
     with _errors_as_one_line(parser):
-        if _settings(parser, given, "tusk hive").get(DEPLOY_MODE) == "cluster":
+        if _settings(parser, given, parser.prog).get(DEPLOY_MODE) == "cluster":
             parser.error("Cluster deploy mode is not applicable to the Hive shell")
-        sys.exit(hive.run(given))
+        sys.exit(run(given))
 
 
 def _kernel(words: list[str]) -> None:
