@@ -19,6 +19,7 @@ hdfs dfs -put in
 HADOOP_USER_NAME=cloudera hdfs dfs -mkdir -p first
 HADOOP_USER_NAME=visitor hdfs dfs -put in /tmp/
 expect_contains "$(count "hdfs://localhost:9000/user/$(id -un)/in" counts)" "Submitted application"
+expect_contains "$(count -D mapreduce.job.queuename=course in queued)" "completed successfully"
 expect_contains "$(count -jt local in local-counts)" "standalone mode"
 expect_equal "$(hdfs dfs -cat 'local-counts/part-*')" $'cake\t1\ntea\t2'
 expect_equal "$(HADOOP_CONF_DIR=$scratch hdfs getconf -confKey fs.defaultFS)" file:///
@@ -36,6 +37,7 @@ in_venv tusk install pyspark >/dev/null
 expect_equal "$(venv/bin/python program.py "hdfs:///user/$(id -un)/counts" 2>said)" "local[*] 2"
 expect_contains "$(cat said)" "your cluster is running, but without a master this program runs locally"
 expect_equal "$(venv/bin/spark-submit program.py counts yarn)" "yarn 2"
+expect_contains "$(venv/bin/spark-shell --master yarn 2>&1 || true)" "HADOOP_CONF_DIR=$TUSK_DATA_DIR/cluster/conf "
 in_venv tusk uninstall pyspark >/dev/null
 expect_failure venv/bin/python -c 'import pyspark'
 [ ! -e venv/bin/spark-submit ]

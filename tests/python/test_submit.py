@@ -204,6 +204,13 @@ class Submit(WithFolder):
         self.expect(self.submit("print(1)", *options), 0, "1\n")
         self.expect(self.submit("print(1)", *options, "--jars", "ojdbc8.jar"), 1, complaint="(ojdbc8.jar)")
 
+    def test_a_jar_and_the_scala_shell_get_the_commands_of_stock_spark(self):
+        for words, command in ((["--class", "A", "a.jar"], "spark-submit"), (["spark-shell"], "spark-shell")):
+            variables = {**os.environ, "HOME": "/home/ann", "TUSK_CONF_DIR": self.folder}
+            done = subprocess.run(["tusk", "submit", *words], env=variables, text=True, capture_output=True)
+            self.assertIn("/home/ann/stock-spark/bin/pip install pyspark==", done.stderr)
+            self.assertIn(f"HADOOP_CONF_DIR={self.folder} /home/ann/stock-spark/bin/{command} --master", done.stderr)
+
     def stuck(self):
         os.mkdir(f"{self.folder}/pids")
         # A shell that runs the tests in the background has them ignore SIGINT.

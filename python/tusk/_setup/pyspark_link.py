@@ -25,7 +25,8 @@ from tusk.version import __version__
 
 _PTH_FILE = "tusk-pyspark.pth"
 _SIGNATURE = "# Written by `tusk install pyspark`; `tusk uninstall pyspark` removes it."
-_SCRIPTS = {"spark-submit": "submit", "pyspark": "pyspark", "spark-sql": "sql"}
+_SCALA_PROMPT = "submit spark-shell"  # It only tells how to get stock Spark.
+_SCRIPTS = {"spark-submit": "submit", "pyspark": "pyspark", "spark-sql": "sql", "spark-shell": _SCALA_PROMPT}
 
 
 def _writable_places() -> list[tuple[Path, Path]]:
@@ -120,7 +121,8 @@ def _write_metadata(modules: Path, version: str, files: list[Path]) -> None:
 def _write_script(script: Path, command: str) -> None:
     for existing in (script, Path(shutil.which(script.name) or script)):
         if os.path.lexists(existing) and not _is_ours(existing):
-            print(f"Kept your {existing}; type `tusk {command}` for Tusk's.")
+            if command != _SCALA_PROMPT:
+                print(f"Kept your {existing}; type `tusk {command}` for Tusk's.")
             return
     script.parent.mkdir(parents=True, exist_ok=True)
     script.write_text(
