@@ -22,6 +22,7 @@
 #include "mapreduce/api/partitioner.h"
 #include "mapreduce/api/reducer.h"
 #include "mapreduce/api/shuffle_groups.h"
+#include "mapreduce/api/task_crash.h"
 #include "mapreduce/api/user_exception.h"
 #include "mapreduce/api/writable.h"
 #include "mapreduce/engine/plan/combine_rule.h"
@@ -113,6 +114,25 @@ class Watched {
   TaskContext* const task_;
 };
 
+// Which function of a Mapper or Reducer runs, for the message of a crash.
+class RunningFunction {
+ public:
+  enum class Kind { kNone, kSetup, kMap, kReduce, kCleanup };
+
+  explicit RunningFunction(const std::type_info& part) : part_(ClassName(part)) {}
+
+  void Set(Kind kind) { SetForCrashSite(&kind_, kind); }
+  Kind kind() const { return kind_; }
+  void Describe(CrashLine& line) const {
+    constexpr std::array<const char*, 5> kNames = {"", "Setup", "Map", "Reduce", "Cleanup"};
+    if (kind_ != Kind::kNone) line.Add(", in ", part_, "::", kNames[static_cast<size_t>(kind_)]);
+  }
+
+ private:
+  const std::string part_;
+  Kind kind_ = Kind::kNone;
+};
+
 // Input has Key, Value and Reader; Reader has
 //   Status Open(TaskContext&, const JobOptions&, std::string_view split);
 //   StatusOr<bool> Next(Key*, Value*);  double progress() const;  void Close(TaskContext&);
@@ -136,17 +156,31 @@ struct MapPhase final : Operator {
     NamedOutputs outputs(&task, &options, /*of_mapper=*/true);
     context.set_outputs(&outputs);
     const Watched watched(&task, context);
-    M mapper;
-    CallSetup(mapper, context);
     typename Input::Key key{};
     typename Input::Value value{};
     int64_t records = 0;
+    using enum RunningFunction::Kind;
+    RunningFunction running(typeid(M));
+    const CrashSite site([&](CrashLine& line) {
+      running.Describe(line);
+      if (!context.input_file().empty()) line.Add(", reading ", context.input_file());
+      if (running.kind() != kMap) return;
+      line.Add(", at record ", records + 1, " of the split");
+      line.AddExcerpt(", key ", key);
+      line.AddExcerpt(", value ", value);
+    });
+    M mapper;
+    running.Set(kSetup);
+    CallSetup(mapper, context);
+    running.Set(kNone);
     while (context.status().ok()) {
       ASSIGN_OR_RETURN(const bool more, reader.Next(&key, &value));
       if (!more) break;
       context.Progress();
       try {
+        running.Set(kMap);
         mapper.Map(key, value, context);
+        running.Set(kNone);
       } catch (...) {
         return MapException(context.input_file(), records + 1, Excerpt(key), Excerpt(value));
       }
@@ -155,7 +189,9 @@ struct MapPhase final : Operator {
         task.SetProgress(reader.progress());
       }
     }
+    running.Set(kCleanup);
     if (context.status().ok()) CallCleanup(mapper, context);
+    running.Set(kNone);
     task.counters().Add(counter::kTaskGroup, counter::kMapInputRecords, records);
     reader.Close(task);
     return context.status().ok() ? outputs.Close() : context.status();
@@ -643,15 +679,25 @@ struct ReducePhase final : Operator {
     KeptValues kept_values(&task);
     constexpr bool keeps = kMayHoldView<typename R::InputValue>;
     const Watched watched(&task, context);
-    R reducer;
-    CallSetup(reducer, context);
     typename R::InputKey key{};
+    int64_t count = 0;
+    using enum RunningFunction::Kind;
+    RunningFunction running(typeid(R));
+    const CrashSite site([&](CrashLine& line) {
+      running.Describe(line);
+      if (running.kind() != kReduce) return;
+      line.Add(", at group ", count + 1);
+      line.AddExcerpt(", key ", key);
+    });
+    R reducer;
+    running.Set(kSetup);
+    CallSetup(reducer, context);
+    running.Set(kNone);
     KeyFollower follower(&task, &groups, &key);
     ValueStream* const stream =
         kKeysOfAGroupDiffer ? static_cast<ValueStream*>(&follower) : &groups;
     std::string kept;
     OwnLessCheck<typename R::InputKey> own_less;
-    int64_t count = 0;
     while (context.status().ok() && groups.NextGroup()) {
       if constexpr (kKeysOfAGroupDiffer) {
         if (!follower.BeginGroup()) return follower.status();
@@ -661,7 +707,9 @@ struct ReducePhase final : Operator {
       typename R::Values values(keeps ? kept_values.Of(stream) : stream);
       if constexpr (std::is_same_v<Sort, NoOrder>) RETURN_IF_ERROR(own_less.See(key));
       try {
+        running.Set(kReduce);
         reducer.Reduce(key, values, context);
+        running.Set(kNone);
       } catch (...) {
         return ReduceException(KeyText<typename R::InputKey>(groups.key()));
       }
@@ -671,7 +719,9 @@ struct ReducePhase final : Operator {
     }
     RETURN_IF_ERROR(groups.status());
     RETURN_IF_ERROR(follower.status());
+    running.Set(kCleanup);
     if (context.status().ok()) CallCleanup(reducer, context);
+    running.Set(kNone);
     task.counters().Add(counter::kTaskGroup, counter::kReduceInputGroups, count);
     task.counters().Add(counter::kTaskGroup, counter::kReduceInputRecords, groups.records());
     return context.status();

@@ -182,7 +182,7 @@ struct MergingDecoder final : Decoder<std::pair<K, typename Rule::Sum>> {
   Status Merge(std::string_view value) {
     Sum other{};
     if (!DecodeWhole(value, &other)) return BadRecordBytes();
-    return Guarded(
+    return Caught(
         Rule::kKind, rule.where(), this->partition, [&] { return records; },
         [&] {
           rule.Merge(this->Slot().second, other);

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "common/base/status.h"
+#include "mapreduce/api/task_crash.h"
 #include "mapreduce/engine/plan/operator.h"
 #include "mapreduce/engine/plan/task_context.h"
 #include "mapreduce/rdd/codec.h"
@@ -132,8 +133,7 @@ TUSK_EXPORT Status UserError(const char* kind, const std::string& where, int par
 // Runs `loop` and turns an exception into a Status that says where; record() is the number of the
 // record the loop stood at.
 template <class Record, class Loop>
-Status Guarded(const char* kind, const std::string& where, int partition, Record record,
-               Loop loop) {
+Status Caught(const char* kind, const std::string& where, int partition, Record record, Loop loop) {
   try {
     return loop();
   } catch (const std::exception& e) {
@@ -142,6 +142,17 @@ Status Guarded(const char* kind, const std::string& where, int partition, Record
     return UserError(kind, where, partition, record(),
                      "an exception not derived from std::exception");
   }
+}
+
+// The same, and a crash says where too. That costs two calls, so `loop` should take a whole batch.
+template <class Record, class Loop>
+Status Guarded(const char* kind, const std::string& where, int partition, Record record,
+               Loop loop) {
+  // It leaves out the record, whose number would have to be kept in memory all through the loop.
+  const mapreduce::CrashSite site([kind, &where, partition](mapreduce::CrashLine& line) {
+    line.Add(", in ", kind, " at ", where, ", partition ", partition);
+  });
+  return Caught(kind, where, partition, record, loop);
 }
 
 }  // namespace tusk::rdd

@@ -8,6 +8,7 @@
 #include "common/config/mapred_keys.h"
 #include "common/io/process_disk.h"
 #include "common/rpc/login.h"
+#include "mapreduce/api/task_crash.h"
 #include "mapreduce/engine/shuffle/partition_server.h"
 #include "mapreduce/server/engine_options.h"
 #include "yarnlite/api/machine.h"
@@ -92,7 +93,8 @@ Status LocalProcess::StartShuffle(const SessionFolder& session, int slots) {
 
 Status LocalProcess::StartRunner(const SessionFolder& session, int slots, int64_t child_memory) {
   blocks_ = std::make_unique<LocalBlockStore>(session.path + "/blocks", ledger_.get());
-  tasks_ = std::make_unique<ThreadPool>("task", slots);
+  ReportTaskCrashes();
+  tasks_ = std::make_unique<ThreadPool>(kTaskThreadName, slots);
   to_driver_ = std::make_unique<QueueOutlet<ToDriver>>(&inbox_, [this](ToDriver message) {
     driver_->Receive(RunnerId(runner_id_.load()), std::move(message));
   });

@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <csignal>
 #include <cstring>
+#include <optional>
 #include <utility>
 
 #include "common/base/log.h"
 #include "common/base/web_url.h"
 #include "common/concurrent/long_wait.h"
 #include "common/concurrent/start_thread.h"
+#include "mapreduce/api/task_crash.h"
 
 namespace tusk::mapreduce {
 namespace {
@@ -45,8 +47,22 @@ bool TakenAway(int exit_status) {
          exit_status == kKilledByResourceManager || exit_status == kKilledAfterAppCompletion;
 }
 
+// Returns the line that a crashing task has left in its runner's stderr.
+std::optional<std::string> CrashOfTask(const yarnlite::ContainerStatus& status) {
+  const std::string& told = status.diagnostics;
+  const size_t at = told.rfind(kTaskCrashed);
+  if (status.exit_status <= 128 || at == std::string::npos) return std::nullopt;
+  return told.substr(at, told.find('\n', at) - at);
+}
+
 // In one line: what a runner's container died of, and where to read on.
 std::string HowItEnded(const yarnlite::ContainerStatus& status) {
+  if (const auto crash = CrashOfTask(status)) {
+    // Where no function is named, the bug need not be the user's.
+    const char* const advice =
+        crash->find(", in ") == std::string::npos ? "" : "; look for the bug there";
+    return *crash + advice + "; see yarn logs -containerId " + status.id.ToString();
+  }
   constexpr std::string_view kStderr = " bytes of stderr :\n";
   const std::string& told = status.diagnostics;
   const int code = status.exit_status;
@@ -533,6 +549,7 @@ void RunnerPool::CompletedLocked(const yarnlite::ContainerStatus& status) {
   driver_->LoseContainer(id, why, failed);
   const auto hopeless = [](const auto& node) { return node.second.failures >= kFailuresPerNode; };
   if (containers_.empty() && !nodes_.empty() && std::ranges::all_of(nodes_, hopeless)) {
+    if (CrashOfTask(status).has_value()) return driver_->Kill(why);
     driver_->Kill("no runner stays up on any node; of the last one, on " + host + ": " + why +
                   (status.exit_status == 0 ? kOpenFirst : ""));
   }

@@ -20,6 +20,7 @@
 #include "common/config/disk_keys.h"
 #include "common/io/process_disk.h"
 #include "common/rpc/encryption.h"
+#include "mapreduce/api/task_crash.h"
 #include "mapreduce/client/container_launch.h"
 #include "mapreduce/engine/runner/task_runner.h"
 #include "mapreduce/engine/shuffle/partition_server.h"
@@ -204,7 +205,7 @@ Status RunnerProcess::Start() {
   committer_ = std::make_unique<DfsOutputCommitter>(
       file_system_, environment_.application().ToString(), environment_.attempt(), "");
   RETURN_IF_ERROR(StartShuffle());
-  tasks_ = std::make_unique<ThreadPool>("task", slots_);
+  tasks_ = std::make_unique<ThreadPool>(kTaskThreadName, slots_);
   upkeep_ = std::make_unique<ThreadPool>("upkeep", 2);  // one may drop while the other relieves
   link_threads_ = std::make_unique<ThreadPool>("driver-link", 1);
   timer_ = std::make_unique<RealTimer>();
@@ -308,6 +309,7 @@ void CheckLeaksAtTermination() {
 
 void RunRunner(ContainerEnvironment environment) {
   CheckLeaksAtTermination();
+  ReportTaskCrashes();
   RunnerProcess process(std::move(environment));
   Status status = process.Start();
   if (status.ok()) {

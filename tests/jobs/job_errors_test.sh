@@ -41,6 +41,17 @@ refused_at_once "program $scratch/old was built against another version of Tusk 
 # Programs that fail: in a mapper, and in main.
 refused "failed 4 times; the last time on 127.0.10." $run "$failing_job" map-segfault /text /out
 expect_contains "$(cat "$scratch/said")" "its runner was lost: it was killed by signal 11 (Segmentation fault); see yarn logs -containerId container_"
+# A task that crashes says where it stood, unless a sanitizer handles the signal.
+if compares_figures; then
+  refused "signal 11 (Segmentation fault), in FailingMapper::Map, reading " \
+    $run -D mapreduce.map.maxattempts=1 "$failing_job" map-overflow /text /out
+  expect_contains "$(cat "$scratch/said")" '/text, at record 2 of the split, key 4, value "bad"; look for the bug there'
+  # Here the nodes are used up before the attempts.
+  refused 'signal 6 (Aborted), in KeepKeys::Reduce, at group 2, key "one"' \
+    $run -D mapreduce.reduce.maxattempts=20 "$failing_job" reduce-abort /text /out
+  ! grep 'no runner stays up' "$scratch/said" || fail "the runners are blamed"
+  refused "signal 6 (Aborted), in Filter at " $run -jt local "$failing_job" rdd-abort /text /out
+fi
 # Tiny map tasks report in batches, and still the one that crashes is named.
 mkdir "$scratch/tiny"
 for n in $(seq 100 199); do echo good >"$scratch/tiny/$n"; done

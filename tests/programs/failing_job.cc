@@ -1,12 +1,15 @@
 // tusk job run failing_job HOW IN OUT: a program that fails where HOW says; for job_errors_test.sh.
 //   map-segfault, map-throw, map-exit     in the mapper
 //   shuffled-segfault                     in the mapper of a job that has a reducer
+//   map-overflow                          in the mapper: it calls itself without end
+//   reduce-abort, rdd-abort               in the reducer; in a function of an RDD
 //   map-stand                             in the mapper: it does not end
 //   map-eat                               in the mapper: more memory than its container has
 //   main-segfault, main-throw, main-exit  in the driver, before any job
 //   main-abort, main-value                likewise: as an assert does; the value of a failed call
 //   no-open                               a program that never becomes a driver
 #include <tusk/mapreduce.h>
+#include <tusk/rdd.h>
 #include <unistd.h>
 
 #include <csignal>
@@ -18,7 +21,13 @@
 
 namespace {
 
+int Descend(const volatile char* above) {
+  const volatile char here[1024] = {*above};
+  return *above == 0 ? 0 : Descend(here) + here[1];
+}
+
 void Fail(std::string_view how) {
+  if (how == "overflow") ::_exit(Descend("x"));
   if (how == "segfault") {
     std::signal(SIGSEGV, SIG_DFL);  // meant: nothing that a sanitizer should report
     std::raise(SIGSEGV);
@@ -54,25 +63,39 @@ struct FailingJob {
 };
 
 struct KeepKeys final : tusk::Reducer<std::string_view, int64_t, std::string_view, int64_t> {
-  void Reduce(std::string_view key, Values&, Context& context) override { context.Emit(key, 1); }
+  void Reduce(std::string_view key, Values&, Context& context) override {
+    if (key == "one" && context.Option("failing.how") == "reduce-abort") Fail("abort");
+    context.Emit(key, 1);
+  }
 };
 
 struct ShuffledJob : FailingJob {
   using Reducer = KeepKeys;
 };
 
+int AbortInRdd(int argc, char** argv) {
+  auto session = tusk::Session::Open(argc, argv);
+  const auto lines = session.TextFile(session.args().at(1)).Filter([](const auto& line) {
+    if (line == "bad") Fail("abort");
+    return true;
+  });
+  return session.Finish(lines.Count().status());
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
   const std::string how = argc > 1 ? argv[1] : "";
   if (how == "no-open") return 0;
+  if (how == "rdd-abort") return AbortInRdd(argc, argv);
   auto program = tusk::Program::Open(argc, argv);
   if (how == "main-value") program.Print(*program.file_system().ReadFile("/no-such-file"));
   if (how.starts_with("main-")) Fail(how.substr(5));
-  const bool shuffled = how.starts_with("shuffled-");
+  const bool shuffled = how.starts_with("shuffled-") || how == "reduce-abort";
   auto job =
       shuffled ? program.NewJob<ShuffledJob>("failing") : program.NewJob<FailingJob>("failing");
   if (shuffled || how.starts_with("map-")) job.Set("failing.how", how.substr(how.find('-') + 1));
+  if (how == "reduce-abort") job.Set("failing.how", how);
   job.AddInput(program.args().at(1));
   job.SetOutput(program.args().at(2));
   return program.Finish(job.Run());
