@@ -4,6 +4,7 @@
 #include <map>
 #include <numeric>
 
+#include "common/base/quantity.h"
 #include "common/base/text.h"
 
 namespace tusk::cli {
@@ -71,6 +72,10 @@ std::vector<ModeFigures::Phase> PhasesOf(const mapreduce::ProgramStatus& status,
     clock.Reach(stage.shuffle_map ? ModeFigures::kMapStages : ModeFigures::kResultStages,
                 std::min(stage.finish_ms, times.end_ms));
   }
+  if (!queries.empty()) {
+    clock.ReachAround(queries, ModeFigures::kBetween,
+                      std::min(queries.back().start_ms, times.end_ms));
+  }
   clock.ReachAround(queries, ModeFigures::kEnds, times.end_ms);
   return clock.Phases();
 }
@@ -113,6 +118,15 @@ void FindIterations(const mapreduce::ProgramStatus& status, const mapreduce::Pro
 }
 
 }  // namespace
+
+std::string ModeFigures::Counted(int64_t value, const std::string& text) const {
+  if (HasAllCounters()) return text;
+  return value == 0 ? "not counted" : "at least " + text;
+}
+
+std::string ModeFigures::CountedBytes(int64_t bytes) const {
+  return Counted(bytes, BytesText(bytes));
+}
 
 double ModeFigures::LaterIteration() const {
   if (iterations.size() < 2) return 0;

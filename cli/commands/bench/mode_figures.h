@@ -90,6 +90,11 @@ struct ModeFigures {
   }
   // A job's counters miss the files that queries read and write.
   bool HasDiskBytes() const { return carried_bytes.has_value() || !ran_queries; }
+  // Small queries run outside the tasks, and only the last SparkContext leaves its counters.
+  bool HasAllCounters() const { return !ran_queries && contexts == 1; }
+  // Returns `text`, which shows a counter's `value`, with as much certainty as the counters have.
+  std::string Counted(int64_t value, const std::string& text) const;
+  std::string CountedBytes(int64_t bytes) const;
   bool CarriesMoreThan(const ModeFigures& other) const {
     return DiskBytes() > other.DiskBytes() * 11 / 10;
   }

@@ -24,12 +24,12 @@ class Pair {
     WhereTheTimeWent();
     StartUp();
     Iterations();
-    Input();
+    if (slow_.HasAllCounters()) Input();
     CacheOnDisk();
     CacheTooSmall();
-    Shuffle();
+    if (slow_.HasAllCounters()) Shuffle();
     SlowDisks();
-    Processor();
+    if (slow_.HasAllCounters()) Processor();
     return std::move(sentences_);
   }
 

@@ -14,6 +14,8 @@ namespace {
 constexpr double kLargeFactor = 2;
 // A smaller difference that has no measured cause counts only after so many rounds.
 constexpr size_t kRoundsWithoutCause = 6;
+// One run may have stalled, so a single round shows only a gain whose cause was measured.
+constexpr size_t kFewestRounds = 2;
 // Where memory saves the disks no work, the times need only rule out this gain.
 constexpr double kImplausibleGain = 1.5;
 constexpr size_t kMostRounds = 40;
@@ -50,6 +52,22 @@ double SavedDiskSeconds(const ModeFigures& disk, const ModeFigures& memory) {
 bool SavesDisksNoWork(const ModeFigures& disk, const ModeFigures& memory) {
   return disk.carried_bytes.has_value() && disk.DiskBytes() <= memory.DiskBytes() * 21 / 20 &&
          SavedDiskSeconds(disk, memory) < memory.wall_seconds / 20;
+}
+
+// Whether the disks alone promise a gain, which a busy machine may hide in the total time.
+bool SavesMuchWaiting(const ModeFigures& disk, const ModeFigures& memory) {
+  return disk.CarriesMoreThan(memory) &&
+         SavedDiskSeconds(disk, memory) > (kSameFactor - 1) * memory.wall_seconds;
+}
+
+// Whether the runs show that the modes are about equally fast.
+bool ShowsNoGain(const ModeFigures& disk, const ModeFigures& memory, const ModeVerdict& verdict) {
+  const size_t needed = SavesMuchWaiting(disk, memory) ? kRoundsWithoutCause : kFewestRounds;
+  if (disk.run_seconds.size() < needed) return false;
+  if (verdict.gain < 1 / kChanceFactor) return false;  // That is a loss, or a run has stalled.
+  const GainRange& range = verdict.range;
+  if (verdict.gain < kSameFactor && range.high < kChanceFactor) return true;
+  return SavesDisksNoWork(disk, memory) && range.low <= 1 && range.high < kImplausibleGain;
 }
 
 // Returns a reason if memory mode had to use the disks too, or to compute again what it had cached.
@@ -112,6 +130,11 @@ std::string WhyNeitherWon(const ModeFigures& disk, const ModeFigures& memory) {
   if (const auto reason = DidNotFit(disk, memory)) return *reason;
   if (disk.iterations.size() == 1) return "With one iteration, nothing is read a second time.";
   if (disk.WrittenToLocalDisks() == 0 && !disk.CarriesMoreThan(memory)) {
+    if (!disk.HasAllCounters()) {
+      return disk.HasDiskBytes()
+                 ? "The disks carry about as much in either mode."
+                 : "No cause is known, since the counters miss the work of queries.";
+    }
     return std::string(
                "Nothing is cached or shuffled on the workers, so both modes read the input") +
            (disk.iterations.empty() ? " alike." : " again each time.");
@@ -156,7 +179,10 @@ void LookForWinner(const ModeFigures& disk, const ModeFigures& memory, ModeVerdi
                                    Versus(slow.StartSeconds(), fast.StartSeconds()) + "."
                              : cause.value_or(NoSingleCause(slow, fast));
   const bool is_doubtful = by_start || (!cause.has_value() && factor < kLargeFactor);
-  if (is_doubtful && disk.run_seconds.size() < kRoundsWithoutCause) {
+  const bool is_explained_gain = memory_ahead && cause.has_value();
+  const size_t rounds = disk.run_seconds.size();
+  if ((is_doubtful && rounds < kRoundsWithoutCause) ||
+      (!is_explained_gain && rounds < kFewestRounds)) {
     verdict->reason += " So few runs cannot tell that from chance.";
     return;
   }
@@ -199,10 +225,7 @@ ModeVerdict JudgeModes(const ModeFigures& disk, const ModeFigures& memory) {
       "--runs, "
       "close other programs, or try a larger input or a slower --disk.";
   LookForWinner(disk, memory, &verdict);
-  const bool rules_out_gain =
-      (gain < kSameFactor && range.high < kChanceFactor) ||
-      (SavesDisksNoWork(disk, memory) && range.low <= 1 && range.high < kImplausibleGain);
-  if (verdict.kind == ModeVerdict::Kind::kTooNoisy && rules_out_gain) {
+  if (verdict.kind == ModeVerdict::Kind::kTooNoisy && ShowsNoGain(disk, memory, verdict)) {
     verdict.kind = ModeVerdict::Kind::kNoGain;
     verdict.headline = "no gain from memory";
     verdict.reason = WhyNeitherWon(disk, memory);

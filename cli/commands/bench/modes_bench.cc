@@ -194,7 +194,9 @@ Status ModesBench::MeasureGroup(WayGroup group, const std::vector<Way>& all_ways
     const auto sentences = Reasons(medians[w], memory, static_cast<int>(memory.run_seconds.size()));
     comparison->reasons.insert(comparison->reasons.end(), sentences.begin(), sentences.end());
   }
-  if (!options_->report.empty() && CanKeepAPartInMemory(medians[medians.size() - 2], memory)) {
+  const bool is_noisy = JudgeModes(medians.front(), memory).kind == ModeVerdict::Kind::kTooNoisy;
+  const bool has_curves = !options_->report.empty() && !is_noisy;
+  if (has_curves && CanKeepAPartInMemory(medians[medians.size() - 2], memory)) {
     ASSIGN_OR_RETURN(group.partial, RunWithLessMemory(group.title, ways.back(), run));
   }
   comparison->ways.insert(comparison->ways.end(), medians.begin(), medians.end());

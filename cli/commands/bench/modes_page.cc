@@ -36,6 +36,11 @@ process on a worker that runs them.</dd>
 </dl>
 )";
 
+constexpr char kBusyWarning[] =
+    "The machine was busy with other programs. That makes gains smaller and can hide them, and "
+    "time "
+    "spent waiting for a core is shown as work. Measure again when the machine is quiet.";
+
 // Memory is blue in every chart. The ways through the disk have the colours after it.
 size_t ColourOfWay(size_t index, size_t ways) {
   return index + 1 == ways ? 0 : index + 1;
@@ -78,12 +83,13 @@ struct Curved {
 };
 
 // One program has a curve for each disk, and several have one each, on the last disk. The largest
-// gain comes first, and the captions describe it.
+// gain comes first, and the captions describe it. A gain that is too noisy to tell has no curve.
 std::vector<Curved> CurvedRuns(const std::vector<ProgramSummary>& programs) {
   std::vector<Curved> curved;
   for (const ProgramSummary& program : programs) {
     for (const ProgramSummary::OnDisk& on : program.disks) {
       if (programs.size() > 1 && &on != &program.disks.back()) continue;
+      if (on.verdict.kind == ModeVerdict::Kind::kTooNoisy) continue;
       curved.push_back({program.title + (programs.size() > 1 ? "" : WhereText(on)), &on});
     }
   }
@@ -98,14 +104,22 @@ std::string IterationsCaption(const ProgramSummary::OnDisk& on) {
     return "The program has no loop. Running it again would repeat all of its work, so the gain "
            "would stay the same.";
   }
-  return std::string(memory.iterations_are_actions ? "Each action counts as an iteration. " : "") +
-         "A later iteration takes " + SecondsText(disk.LaterIteration()) + " on disk and " +
-         SecondsText(memory.LaterIteration()) + " in memory, so the gain tends to " +
+  const std::string actions =
+      memory.iterations_are_actions ? "Each action counts as an iteration. " : "";
+  if (on.verdict.kind != ModeVerdict::Kind::kGain) {
+    return actions + "The whole run shows no gain, so the projected, dashed part is only a guess.";
+  }
+  return actions + "A later iteration takes " + SecondsText(disk.LaterIteration()) +
+         " on disk and " + SecondsText(memory.LaterIteration()) +
+         " in memory, so the gain tends to " +
          TimesText(disk.LaterIteration() / memory.LaterIteration()) +
          ". The dashed part is projected.";
 }
 
-std::string ShareCaption(const std::vector<GainPoint>& points) {
+std::string ShareCaption(const ProgramSummary::OnDisk& on, const std::vector<GainPoint>& points) {
+  if (points.empty() && !on.ways.front().HasAllCounters()) {
+    return "No shuffle or cache was counted, so there is no curve.";
+  }
   if (points.empty())
     return "Nothing is cached or shuffled on the workers, so more memory changes nothing.";
   if (points.size() < 3) {
@@ -125,6 +139,10 @@ std::string ShareCaption(const std::vector<GainPoint>& points) {
 
 Html GainCards(const std::vector<ProgramSummary>& programs) {
   const std::vector<Curved> curved = CurvedRuns(programs);
+  if (curved.empty()) {
+    return CardCaption("The gain is too uncertain to draw its curves. " +
+                       programs.front().disks.back().verdict.reason);
+  }
   int most_iterations = 100;
   for (const auto& [name, on] : curved) {
     if (on->ways.back().iterations.size() > 50) most_iterations = 1000;
@@ -139,13 +157,15 @@ Html GainCards(const std::vector<ProgramSummary>& programs) {
     by_iterations.series.push_back({name, GainByIterations(first, runs.back(), most_iterations)});
     by_share.series.push_back({name, GainByShareInMemory(first, disk, runs)});
   }
-  const std::string whose = curved.size() > 1 ? curved.front().name + ": " : "";
+  const bool is_single = programs.size() == 1 && programs.front().disks.size() == 1;
+  const std::string whose = is_single ? "" : curved.front().name + ": ";
   return Markup(
       "<div class=\"cards\">\n<section><h3>Gain by the number of iterations</h3>\n{}{}</section>\n"
       "<section><h3>Gain by the share of the data that fits in "
       "memory</h3>\n{}{}</section>\n</div>\n",
       {GainChartHtml(by_iterations), CardCaption(whose + IterationsCaption(*curved.front().on)),
-       GainChartHtml(by_share), CardCaption(whose + ShareCaption(by_share.series.front().points))});
+       GainChartHtml(by_share),
+       CardCaption(whose + ShareCaption(*curved.front().on, by_share.series.front().points))});
 }
 
 Html IterationChart(const ProgramSummary::OnDisk& on) {
@@ -184,6 +204,11 @@ Html PhaseChart(const ModesComparison& comparison) {
 }
 
 Html MovedBytesChart(const ModesComparison& comparison) {
+  if (!std::ranges::all_of(comparison.ways, &ModeFigures::HasAllCounters)) {
+    return HtmlParagraph(
+        "The job's counters miss queries that ran outside its tasks, and all but the last "
+        "SparkContext.");
+  }
   BarChart chart{.unit = ReportUnit::kBytes, .bars = {}};
   for (const ModeFigures& way : comparison.ways) {
     BarChart::Bar bar{way.Way(), {}};
@@ -217,19 +242,21 @@ Html AllFigures(const ModesComparison& comparison) {
     add("First iteration", [](Way w) { return SecondsText(w.FirstIteration()); });
     add("A later iteration (median)", [](Way w) { return SecondsText(w.LaterIteration()); });
   }
-  add("Processor time of all tasks", [](Way w) { return SecondsText(w.CpuSeconds()); });
+  add("Processor time of all tasks",
+      [](Way w) { return w.Counted(w.cpu_ms, SecondsText(w.CpuSeconds())); });
   if (first.disks.count > 0) {
     add("Work of all disks together", [](Way w) { return SecondsText(w.disks.seconds); });
   }
-  add("Input read", [](Way w) { return BytesText(w.dfs_read); });
-  add("Shuffle", [](Way w) { return BytesText(w.shuffled); });
+  add("Input read", [](Way w) { return w.CountedBytes(w.dfs_read); });
+  add("Shuffle", [](Way w) { return w.CountedBytes(w.shuffled); });
   add("Shuffle and cache written to disk",
-      [](Way w) { return BytesText(w.WrittenToLocalDisks()); });
-  add("Output written", [](Way w) { return BytesText(w.dfs_written); });
+      [](Way w) { return w.CountedBytes(w.WrittenToLocalDisks()); });
+  add("Output written", [](Way w) { return w.CountedBytes(w.dfs_written); });
   add("Tasks that read their input on their own worker", [](Way w) {
+    if (w.input_tasks == 0) return w.Counted(0, "0 of 0");
     return std::to_string(w.descriptor_tasks) + " of " + std::to_string(w.input_tasks);
   });
-  add("Most memory used by one runner", [](Way w) { return BytesText(w.memory_peak); });
+  add("Most memory used by one runner", [](Way w) { return w.CountedBytes(w.memory_peak); });
   std::vector<Html> header = {""};
   for (Way way : comparison.ways) header.push_back(Markup("{}<br>{}", {way.program, way.mode}));
   return Markup("<div class=\"figures\">{}</div>\n", {HtmlTable(header, rows)});
@@ -269,6 +296,9 @@ std::string ModesPage(const std::vector<ModesReport>& reports) {
   Html body = ModesChartsStyle();
   if (!agree) body += Markup("<p class=\"alert\">{}</p>\n", {AgreementSentence(reports)});
   body += Markup("<div class=\"verdict\"><p>{}</p></div>\n", {OpeningSentence(programs)});
+  if (std::ranges::any_of(reports, &ModesReport::busy_machine)) {
+    body += Markup("<p class=\"alert\">{}</p>\n", {kBusyWarning});
+  }
   body += TimePicture(programs, reports.back().disk);
   body += GainCards(programs) + ReasonsAndSpread(programs);
   for (size_t p = 0; p < reports.front().programs.size(); ++p) {

@@ -47,6 +47,7 @@ nlohmann::json Json(const ModeFigures& way) {
           {"phase_seconds", phases},
           {"iteration_seconds", way.iterations},
           {"jobs", way.jobs},
+          {"counters_complete", way.HasAllCounters()},
           {"tasks", way.tasks},
           {"failed_tasks", way.failed_tasks},
           {"cpu_seconds", way.CpuSeconds()},
@@ -95,9 +96,10 @@ nlohmann::json Json(const ModesReport& report) {
                         {"reasons", comparison.reasons},
                         {"ways", ways}});
   }
-  return {{"cluster", report.cluster},        {"runs", report.FewestRuns()},
-          {"verdicts", VerdictsJson(report)}, {"disk", Json(report.disk)},
-          {"agree", report.AllAgree()},       {"programs", programs}};
+  return {{"cluster", report.cluster},          {"runs", report.FewestRuns()},
+          {"verdicts", VerdictsJson(report)},   {"disk", Json(report.disk)},
+          {"agree", report.AllAgree()},         {"programs", programs},
+          {"busy_machine", report.busy_machine}};
 }
 
 std::string FiguresTable(const ModesComparison& comparison) {
@@ -117,10 +119,10 @@ std::string FiguresTable(const ModesComparison& comparison) {
         SecondsText(way.StartSeconds()),
         OrDash(!way.iterations.empty(), SecondsText(way.FirstIteration())),
         OrDash(way.iterations.size() > 1, SecondsText(way.LaterIteration())),
-        BytesText(way.dfs_read),
-        BytesText(way.spilled + way.cache_written),
-        BytesText(way.shuffled),
-        BytesText(way.dfs_written),
+        way.CountedBytes(way.dfs_read),
+        way.CountedBytes(way.WrittenToLocalDisks()),
+        way.CountedBytes(way.shuffled),
+        way.CountedBytes(way.dfs_written),
         Locality(way),
         OrDash(way.memory_peak > 0, BytesText(way.memory_peak))};
     if (slow) row.push_back(SecondsText(way.disks.seconds));

@@ -214,6 +214,11 @@ std::vector<ProgramSummary> Summarize(const std::vector<ModesReport>& reports) {
         on.verdict = JudgeModes(on.ways.front(), on.ways.back());
         on.partial = report.programs[p].groups[g].partial;
         if (on.BeginsWithMapReduce()) CompareThreeWays(&on);
+        if (!report.programs[p].agree && on.verdict.kind == ModeVerdict::Kind::kTooNoisy) {
+          on.verdict.reason =
+              "The rounds end when the results differ. Make them agree, or ask for more with "
+              "--runs.";
+        }
         summary.disks.push_back(std::move(on));
       }
       summaries.push_back(std::move(summary));

@@ -78,6 +78,8 @@ TEST(ModeFiguresTest, QueriesAreNotBookedAsTheProgramsEndAndCountAsIterations) {
   const ModeFigures figures = FiguresOf("scan.py", status, detail, "", {1000, 0, 4500});
   EXPECT_EQ(figures.StartSeconds(), 0.5);
   EXPECT_EQ(figures.PhaseSeconds(ModeFigures::kQueries), 2.7);
+  EXPECT_EQ(figures.PhaseSeconds(ModeFigures::kBetween), 0.2);
+  EXPECT_EQ(figures.PhaseSeconds(ModeFigures::kEnds), 0.1);
   EXPECT_THAT(figures.iterations, ElementsAre(0.9, 0.9, 0.9));
   EXPECT_FALSE(figures.HasDiskBytes()) << "the job's counters miss the files of queries";
   detail.fits = {{.seconds = {0.2, 0.1}}};
@@ -121,6 +123,10 @@ ModeFigures Figures(const std::string& program, const std::string& mode, double 
   figures.dfs_read = 100 << 20;
   figures.input_records = 1000000;
   return figures;
+}
+
+ModeFigures Twice(const ModeFigures& run) {
+  return MedianRun({run, run});
 }
 
 // A sort that has run once for each of `seconds`.
@@ -254,8 +260,8 @@ TEST(ReasonsTest, IterationsNameReadingAgainAndTheCache) {
 }
 
 TEST(ModeVerdictTest, ACauseIsNamedOnlyIfItsTimeIsMostOfTheDifference) {
-  ModeFigures disk = Figures("sort", "disk", 0.1, 4, 1.9);
-  ModeFigures memory = Figures("sort", "memory", 0.1, 2, 0.9);
+  ModeFigures disk = Twice(Figures("sort", "disk", 0.1, 4, 1.9));
+  ModeFigures memory = Twice(Figures("sort", "memory", 0.1, 2, 0.9));
   disk.spilled = 100 << 20;
   const ModeVerdict unexplained = JudgeModes(disk, memory);
   EXPECT_EQ(unexplained.headline, "memory is 2.0 times as fast");
@@ -306,6 +312,35 @@ TEST(ModeVerdictTest, ADifferenceWithoutACauseNeedsMoreRounds) {
   const ModeVerdict verdict = JudgeModes(slow_start, Figures("sort", "memory", 0.5, 1, 1));
   EXPECT_EQ(verdict.kind, Kind::kTooNoisy);
   EXPECT_THAT(verdict.reason, HasSubstr("starting the program: 3.00 s against 0.500 s"));
+}
+
+TEST(ModeVerdictTest, OneRoundInWhichARunStalledDecidesNothing) {
+  for (const double stalled : {6.5, 9.0, 30.0}) {
+    ModeFigures disk = Runs("disk", {5});
+    ModeFigures memory = Runs("memory", {stalled});
+    disk.carried_bytes = memory.carried_bytes = 1000;
+    EXPECT_EQ(JudgeModes(disk, memory).kind, Kind::kTooNoisy) << stalled;
+    disk.spilled = memory.spilled = 1 << 20;
+    EXPECT_EQ(JudgeModes(disk, memory).kind, Kind::kTooNoisy) << stalled;
+    EXPECT_EQ(JudgeModes(Runs("disk", {stalled}), Runs("memory", {5})).kind, Kind::kTooNoisy);
+  }
+}
+
+TEST(ModeVerdictTest, WhatSeemsALossIsNotCalledNoGain) {
+  EXPECT_EQ(JudgeModes(Runs("disk", {4, 4, 4}), Runs("memory", {6, 6, 6})).kind, Kind::kTooNoisy);
+}
+
+TEST(ModeVerdictTest, NoGainNeedsMoreRoundsIfMemorySavesMuchWaiting) {
+  const auto verdict = [](size_t rounds) {
+    ModeFigures disk = Runs("disk", std::vector<double>(rounds, 10));
+    ModeFigures memory = disk;
+    disk.carried_bytes = 9 << 20;
+    memory.carried_bytes = 1 << 20;
+    disk.disks = {.count = 2, .expected_seconds = 9, .waiting_seconds = 4};
+    return JudgeModes(disk, memory).kind;
+  };
+  EXPECT_EQ(verdict(3), Kind::kTooNoisy);
+  EXPECT_EQ(verdict(6), Kind::kNoGain);
 }
 
 TEST(ModeVerdictTest, SaysWhyMemoryGainsNothingOrLoses) {
@@ -387,7 +422,8 @@ ModesReport SmallReport() {
   ModesComparison comparison;
   comparison.name = "sort";
   comparison.input = "100 MB of records";
-  comparison.ways = {Figures("sort", "disk", 0.5, 4, 3.5), Figures("sort", "memory", 0.5, 2.5, 1)};
+  comparison.ways = {Twice(Figures("sort", "disk", 0.5, 4, 3.5)),
+                     Twice(Figures("sort", "memory", 0.5, 2.5, 1))};
   comparison.ways[0].spilled = 3 << 20;
   comparison.ways[0].carried_bytes = 110 << 20;
   comparison.ways[1].carried_bytes = 90 << 20;
@@ -435,7 +471,7 @@ TEST(ModesReportTest, ADisagreementIsLoudAndInTheJsonToo) {
   EXPECT_EQ(json["programs"][0]["ways"][0]["phase_seconds"]["map stages"], 4.0);
   EXPECT_EQ(json["programs"][0]["ways"][0]["disk_bytes"], 110 << 20);
   EXPECT_EQ(json["verdicts"][0]["verdict"], "gain");
-  EXPECT_EQ(json["runs"], 1);
+  EXPECT_EQ(json["runs"], 2);
 }
 
 TEST(ModesSummaryTest, HasABarForEachModeTheFactorAndOneReason) {
@@ -445,7 +481,8 @@ TEST(ModesSummaryTest, HasABarForEachModeTheFactorAndOneReason) {
             "Sort, 100 MB: memory is 2.0 times as fast\n"
             "  disk             ##################### 8.00 s   ============ 110 MB disk I/O\n"
             "  memory           ########### 4.00 s             ========== 90.0 MB disk I/O\n"
-            "  Runs: 1 each. If runs vary as usual, the gain is between 1.19 and 3.35.\n"
+            "  Runs: 2 each; disk 8.00 to 8.00 s; memory 4.00 to 4.00 s. The gain is between\n"
+            "        1.60 and 2.49.\n"
             "  Why:  No single cause that was measured explains most of it. The largest gap\n"
             "        is in 'reduce and result stages': 3.50 s against 1.00 s.\n"
             "\n"
@@ -478,7 +515,7 @@ TEST(ModesSummaryTest, ShowsTheSpreadAndSaysWhenBytesAreEstimates) {
 
 TEST(ModesSummaryTest, TwoDisksStandSideBySideOnOneScale) {
   ModesReport fast = SmallReport();
-  fast.programs[0].ways[0] = Figures("sort", "disk", 0.5, 2.5, 1);
+  fast.programs[0].ways[0] = Runs("disk", {3, 5});
   ModesReport slow = SmallReport();
   slow.disk = DiskSpeed{150 << 20, std::chrono::milliseconds(8)};
   const std::string text = SummaryText({fast, slow});
@@ -511,6 +548,58 @@ TEST(ModesPageTest, BeginsWithTheVerdictAndItsChartsAndFoldsTheRest) {
                     HasSubstr("Bytes moved"), HasSubstr("<li>Because.</li>"),
                     HasSubstr("3 nodes with 6 vcores")));
   EXPECT_THAT(html, AllOf(Not(HasSubstr("by fd")), Not(HasSubstr("first it."))));
+}
+
+std::string UnfoldedPart(const ModesReport& report) {
+  const std::string html = ModesPage({report});
+  return html.substr(0, html.find("<details>"));
+}
+
+TEST(ModesPageTest, WarnsOfABusyMachineBesideTheVerdict) {
+  ModesReport report = SmallReport();
+  EXPECT_THAT(UnfoldedPart(report), Not(HasSubstr("was busy")));
+  report.busy_machine = true;
+  EXPECT_THAT(UnfoldedPart(report), HasSubstr("The machine was busy"));
+  EXPECT_EQ(nlohmann::json::parse(ModesJson({report}))["busy_machine"], true);
+}
+
+TEST(ModesPageTest, DrawsAndProjectsOnlyTheGainThatWasShown) {
+  ModesReport report = SmallReport();
+  std::vector<ModeFigures>& ways = report.programs[0].ways;
+  ways = {Runs("disk", {5, 9, 3}), Runs("memory", {8, 5, 3.5})};
+  EXPECT_THAT(UnfoldedPart(report), AllOf(Not(HasSubstr("<svg")), HasSubstr("--budget")));
+  ways = {Runs("disk", {5, 5, 5}), Runs("memory", {5, 5, 5})};
+  ways[0].iterations = {1, 0.14, 0.14};
+  ways[1].iterations = {1, 0.1, 0.1};
+  EXPECT_THAT(UnfoldedPart(report), AllOf(HasSubstr("only a guess"), Not(HasSubstr("tends to"))));
+}
+
+TEST(ModesSummaryTest, SaysThatADisagreementHasEndedTheRounds) {
+  ModesReport report = SmallReport();
+  report.programs[0].ways = {Runs("disk", {5}), Runs("memory", {9})};
+  report.programs[0].agree = false;
+  EXPECT_THAT(Summarize({report})[0].disks[0].verdict.reason,
+              AllOf(HasSubstr("results differ"), Not(HasSubstr("--budget"))));
+}
+
+TEST(ModesPageTest, WhatTheCountersOfDataFramesMissIsNotShownAsZero) {
+  ModesReport report = SmallReport();
+  ModesComparison& films = report.programs[0];
+  films.ways = {Runs("disk", {5, 5, 5}), Runs("memory", {5, 5, 5})};
+  for (ModeFigures& way : films.ways) {
+    way.ran_queries = true;
+    way.carried_bytes = 400 << 10;
+    way.dfs_read = 0;
+    way.shuffled = 2 << 20;
+  }
+  EXPECT_THAT(ModesPage({report}),
+              AllOf(HasSubstr("<td>not counted</td>"), HasSubstr("<td>at least 2.00 MB</td>"),
+                    Not(HasSubstr("<td>0 B</td>")), Not(HasSubstr("tasks</td><td>0")),
+                    Not(HasSubstr("0 of 0")), Not(HasSubstr("Bytes moved")),
+                    Not(HasSubstr("Nothing is cached"))));
+  EXPECT_THAT(ComparisonText(films), Not(HasSubstr(" 0 B")));
+  const auto json = nlohmann::json::parse(ModesJson({report}));
+  EXPECT_EQ(json["programs"][0]["ways"][0]["counters_complete"], false);
 }
 
 }  // namespace
