@@ -1,5 +1,8 @@
 #include "cli/commands/job/java_engine.h"
 
+#include <algorithm>
+#include <array>
+
 #include "common/base/hadoop_jars.h"
 #include "common/base/installation.h"
 #include "common/base/text.h"
@@ -8,6 +11,9 @@
 namespace tusk::cli {
 
 StatusOr<bool> WantsJavaEngine(const Invocation& invocation) {
+  // Local mode computes in this JVM, which JavaEngineOptions would slow down.
+  const std::array local_mode = {"-jt", "local"};
+  if (!std::ranges::search(invocation.args, local_mode).empty()) return false;
   Configuration conf = invocation.conf;
   const std::string assignment = std::string(keys::kJavaEngine.name) + "=";
   for (const std::string& word : invocation.args) {

@@ -14,6 +14,7 @@ import org.apache.hadoop.mapred.JobConf;
 import org.apache.hadoop.mapred.MapReduceBase;
 import org.apache.hadoop.mapred.OutputCollector;
 import org.apache.hadoop.mapred.Reporter;
+import org.apache.hadoop.mapred.RunningJob;
 import org.apache.hadoop.mapred.lib.LongSumReducer;
 import org.apache.hadoop.mapreduce.Counter;
 import org.apache.hadoop.mapreduce.CounterGroup;
@@ -184,7 +185,13 @@ public class SameResults extends Configured implements Tool {
     job.setReducerClass(LongSumReducer.class);
     job.setOutputKeyClass(Text.class);
     job.setOutputValueClass(LongWritable.class);
-    print("old", new Counters(JobClient.runJob(job).getCounters()));
+    JobClient client = new JobClient(job);
+    RunningJob submitted = client.submitJob(job);
+    submitted.waitForCompletion();
+    // In local mode, only the client that has run a job knows it.
+    boolean isLocal = job.get("mapreduce.framework.name").equals("local");
+    RunningJob found = isLocal ? submitted : new JobClient(job).getJob(submitted.getID());
+    print("old", new Counters(found.getCounters()));
   }
 
   private static void complete(Job job) throws Exception {

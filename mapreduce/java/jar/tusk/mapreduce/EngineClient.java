@@ -2,7 +2,7 @@ package tusk.mapreduce;
 
 import java.io.IOException;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
@@ -40,7 +40,8 @@ import org.apache.hadoop.security.token.Token;
 final class EngineClient implements ClientProtocol {
   private static final int POLL_MILLIS = 20;
   // Each Job makes a client of its own, and any of them may be asked about a job.
-  private static final Map<JobID, EngineJob> JOBS = new ConcurrentHashMap<>();
+  // The ids of the old and the new API are never equal, but they compare alike.
+  private static final Map<JobID, EngineJob> JOBS = new ConcurrentSkipListMap<>();
 
   // Hadoop passes the configuration of the very job that will be submitted through this client.
   private final Configuration conf;
