@@ -24,7 +24,7 @@ LINES = [
     Line("empty_jobs", "word count of one word, disk", "overhead of a job in disk mode (input: one word) †", True),
     Line("empty_jobs", "word count of one word, memory", "overhead of a job in memory mode (input: one word) †", True),
     Line("word_count", "word count of 256 MB", "count the words in 256 MB of text (Tusk's job is in C++)", True),
-    Line("java_jobs", "word count of 256 MB", "count the words in 256 MB of text with an unchanged Hadoop jar", True),
+    Line("java_word_count", "word count", "count the words in 256 MB of text with an unchanged Hadoop jar", True),
     Line("regression", "an iteration as", "logistic regression: one pass over 5 million points in files", True),
     Line("regression", "an iteration over", "logistic regression: one pass over 5 million points in memory", True),
     Line("one_machine", "word count, one worker", "word count as an RDD program in C++"),

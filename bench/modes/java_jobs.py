@@ -1,7 +1,7 @@
 """What does an unchanged Java jar cost on Tusk's engine, beside Hadoop's own MapReduce on the same Tusk cluster?
 
 Processor time is that of everything: the command, the daemons and the containers. The outputs are compared.
-The last row is beside a stock Hadoop cluster instead. It needs `tusk install hadoop`, with this build's `tusk`.
+It needs `tusk install hadoop`, with this build's `tusk`.
 """
 
 import functools
@@ -12,20 +12,18 @@ import shutil
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from harness.bench import Bench, stock
+from harness.bench import Bench
 from harness.cluster import Cluster
 from harness.measure import Failed, each, processor_seconds
 from harness.report import Row
-from stock.hadoop import Hadoop
 from stock.jvm import compile_jar
 
 from modes import inputs
 
 LARGE_BYTES = 1 << 30
-MEDIUM_BYTES = 256 << 20
 ITERATIONS = 10
 PAGES = 1000
-QUICK = {"LARGE_BYTES": 1 << 20, "MEDIUM_BYTES": 1 << 20, "ITERATIONS": 1}
+QUICK = {"LARGE_BYTES": 1 << 20, "ITERATIONS": 1}
 ROUNDS = 3
 REFERENCE = "Hadoop's engine"
 
@@ -37,11 +35,15 @@ class Program(NamedTuple):
     results: str = "part-*"
 
 
+def examples_jar(class_path: str) -> pathlib.Path:
+    folder = next(pathlib.Path(entry).parent for entry in class_path.split(":") if entry.endswith("mapreduce/*"))
+    return next(folder.glob("hadoop-mapreduce-examples-*.jar"))
+
+
 def measure(bench: Bench) -> list[Row]:
     with Cluster(bench) as cluster:
         class_path = cluster.tusk("classpath").stdout.strip()
-        folder = next(pathlib.Path(entry).parent for entry in class_path.split(":") if entry.endswith("mapreduce/*"))
-        examples = next(folder.glob("hadoop-mapreduce-examples-*.jar"))
+        examples = examples_jar(class_path)
         page_rank = compile_jar(bench, class_path, "PageRank.java")
         write_inputs(bench, cluster)
         tiny = beside_hadoops_engine(bench, cluster, Program(examples, "wordcount", ["/graph"]))
@@ -56,7 +58,7 @@ def measure(bench: Bench) -> list[Row]:
             ("TeraSort of 1 GB", Program(examples, "terasort", ["/records"]), 0.5),
         ]:
             rows.append(processor_row(f"{what}, processor time", beside_hadoops_engine(bench, cluster, program), goal))
-        return [*rows, beside_stock_cluster(bench, cluster, examples)]
+        return rows
 
 
 def write_inputs(bench: Bench, cluster: Cluster) -> None:
@@ -105,18 +107,3 @@ def digest_of_results(bench: Bench, cluster: Cluster, program: Program) -> str:
         digest = hashlib.file_digest(results, "sha1").hexdigest()
     shutil.rmtree(folder)
     return digest
-
-
-def beside_stock_cluster(bench: Bench, cluster: Cluster, examples: pathlib.Path) -> Row:
-    cluster.dfs("-rm", "-r", "-skipTrash", "/text", "/records")
-    text = inputs.text(bench, cluster, MEDIUM_BYTES)
-    program = Program(examples, "wordcount", ["/text"])
-    with Hadoop(bench, files={"/text": text}) as hadoop:
-        ours, theirs = bench.turns(
-            lambda: run_jar(cluster, program, True)["wall_s"],
-            stock(lambda: hadoop.word_count("/text", "/out")),
-            rounds=ROUNDS,
-        )
-        if theirs and hadoop.dfs("-cat", "/out/part-*").stdout != cluster.dfs("-cat", "/out/part-*").stdout:
-            raise Failed("Hadoop counts the words differently")
-    return Row("word count of 256 MB, wall time", ours, "s", hadoop=theirs)
