@@ -99,6 +99,15 @@ def _define(change: Transaction, wanted: Table, rows: Frame | None) -> None:
         list(values.violations(change.session.resolver, rows_of(change.session, change.table, []), change.table))
 
 
+def _check_keeps_columns(change: Transaction) -> None:
+    if not schemas.has_only_grown(change.before, change.table):
+        text = (
+            f"replaceWhere keeps the other rows of {change.before.name}, so the table's columns and partitions must "
+            "stay. Use writeTo(...).overwrite(condition), or remove the option."
+        )
+        raise analysis_error("DELTA_METADATA_MISMATCH", text)
+
+
 def _commit(session: Session, root: str, wanted: Table, rows: Frame | None, mode: str) -> None:
     write = rows and Write(rows, mode != "append", wanted.options, wanted.partition_by)
     is_partial = mode == "append" or write and write.replaced
@@ -116,9 +125,12 @@ def _commit(session: Session, root: str, wanted: Table, rows: Frame | None, mode
             return _check_same(change.before, wanted)
         if not change.before.exists or mode not in ("append", "overwrite"):
             _define(change, wanted, rows)
-            change.reads()
-            change.remove(change.before.files.values())
-            write = write and write._replace(overwrites=False)
+            if change.before.exists and is_partial:
+                _check_keeps_columns(change)
+            else:
+                change.reads()
+                change.remove(change.before.files.values())
+                write = write and write._replace(overwrites=False)
         metrics = saving.write_rows(change, write) if write else {}
         table = change.table
         parameters = {
