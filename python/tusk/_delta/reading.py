@@ -1,6 +1,5 @@
 """Implements spark.read.format("delta"): the latest version, an earlier one, or the change feed."""
 
-import datetime
 import re
 from collections.abc import Mapping, Sequence
 
@@ -19,7 +18,7 @@ from tusk._tables.catalog.store import as_statement_failure
 from tusk._tables.plan import data_types as D
 from tusk._tables.session import Session
 
-_WITH_VERSION = re.compile(r"(.*)@(?:[vV](\d+)|(\d{17}))", re.DOTALL)
+_WITH_VERSION = re.compile(r"(.*)@(?:[vV](\d+)|(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(\d{3}))", re.DOTALL)
 
 
 def readable_table(root: str, schema: T.StructType | None) -> Snapshot:
@@ -45,7 +44,7 @@ def _without_suffix(uri: str, options: dict[str, str]) -> str:
     if found[2]:
         options["versionasof"] = found[2]
     else:
-        options["timestampasof"] = str(datetime.datetime.strptime(found[3], "%Y%m%d%H%M%S%f"))
+        options["timestampasof"] = "{}-{}-{} {}:{}:{}.{}".format(*found.groups()[2:])
     return found[1]
 
 
