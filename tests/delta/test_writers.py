@@ -12,6 +12,7 @@ import pyarrow.parquet as pq
 import pytest
 from delta import DeltaTable, exceptions
 from pyspark.errors import PySparkException
+from tusk._delta.log.folder import log_of
 from tusk._delta.transaction import Transaction
 from tusk._fs import file_systems as fs
 from tusk.errors import SparkException
@@ -200,6 +201,35 @@ def test_a_condition_may_have_a_subquery(table):
     table.sql("DELETE FROM $ WHERE id IN (SELECT id FROM range(2))")
     table.sql("UPDATE $ SET id = (SELECT max(id) FROM range(10)) WHERE id = 2")
     assert table.ids() == [3, 4, 5, 9]
+
+
+def test_replacing_some_rows_cannot_drop_a_column_of_the_others(spark, table):
+    writer = spark.range(1).writeTo(f"delta.`{table.folder}`").using("delta").option("replaceWhere", "id = 0")
+    with pytest.raises(PySparkException, match="replaceWhere keeps the other rows"):
+        writer.createOrReplace()
+    assert table.ids() == [0, 1, 2, 3, 4, 5]
+
+
+def test_a_path_may_end_with_a_time(spark, table):
+    table.sql("DELETE FROM $ WHERE id > 0")
+    os.utime(table.commit_file(0), (1_700_000_000, 1_700_000_000))
+    assert spark.read.load(f"{table.folder}@20240229235959999", "delta").count() == 6
+    with pytest.raises(PySparkException, match="2023-02-29"):
+        spark.read.load(f"{table.folder}@20230229235959999", "delta")
+
+
+def test_vacuum_knows_the_removed_files_of_a_checkpoint(spark, table):
+    restored = table.data_files()
+    table.sql("ALTER TABLE $ SET TBLPROPERTIES (delta.checkpointInterval = 3)")
+    table.sql("INSERT INTO $ VALUES (6, 0)")
+    table.sql("DELETE FROM $")
+    table.sql("RESTORE $ VERSION AS OF 1")
+    names = {file.name for file in table.data_files() - restored}
+    table.folder = table.folder.rename(table.folder.with_name("moved"))  # The session remembers the old folder's log.
+    removed = log_of(table.folder.as_uri()).latest().removed()
+    assert {file.fields["path"].rpartition("/")[2] for file in removed} == names
+    table.sql("VACUUM $ RETAIN 0 HOURS")
+    assert {file.name for file in table.data_files()} == {file.name for file in restored}
 
 
 def test_other_formats_cannot_write_into_a_table(spark, table):

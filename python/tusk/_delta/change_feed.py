@@ -57,9 +57,10 @@ def check_recorded(table: Snapshot, version: int) -> None:
 def _is_merge_without_effect(actions: list[Action]) -> bool:
     """Spark's MERGE may rewrite files although it changes no row, and it then writes no change files."""
     commit = first_of(actions, "commitInfo")
-    metrics = commit.get("operationMetrics") or {}
-    counts = [metrics.get(f"numTargetRows{kind}") for kind in ("Inserted", "Updated", "Deleted")]
-    return commit.get("operation") == "MERGE" and counts == ["0"] * 3
+    metrics = commit.get("operationMetrics")
+    if commit.get("operation") != "MERGE" or not isinstance(metrics, dict):
+        return False
+    return all(metrics.get(f"numTargetRows{kind}") == "0" for kind in ("Inserted", "Updated", "Deleted"))
 
 
 def changed_rows(table: Snapshot, actions: list[Action], version: int, time_ms: int) -> list[Input]:

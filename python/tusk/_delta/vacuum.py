@@ -71,7 +71,7 @@ def _entries(entries: list[fs.Entry]) -> Iterator[fs.Entry]:
 
 def _needed(log: Log, table: Snapshot, since_ms: int) -> set[str]:
     """Returns the files of all versions that were the latest at some time since then."""
-    files = [file for file in table.removed.values() if (file.fields.get("deletionTimestamp") or 0) > since_ms]
+    files = [file for file in table.removed() if (file.fields.get("deletionTimestamp") or 0) > since_ms]
     # A checkpoint forgets removed files after the table's own retention, which may be shorter.
     for version, time_ms in log.times_ms().items():
         if time_ms > since_ms:
@@ -89,7 +89,7 @@ def _garbage(change: Transaction, since_ms: int) -> tuple[list[fs.Entry], list[f
     needed = _needed(change.log, table, since_ms)
     # An absolute path in the log may spell the table's folder in another way.
     needed_names = {uri.rpartition("/")[2] for uri in needed if not uri.startswith(f"{table.root}/")}
-    removed = _uris(table.root, table.removed.values())
+    removed = _uris(table.root, table.removed())
     older_than_ms = min([since_ms + 1, *(write.began_ms for write in running)])
 
     def is_garbage(entry: fs.Entry) -> bool:

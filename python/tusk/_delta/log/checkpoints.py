@@ -2,13 +2,12 @@
 earlier commits."""
 
 import json
-from collections.abc import Iterator
 from typing import Any
 
 import pyarrow as pa
 import pyarrow.parquet as pq
 
-from tusk._delta.log.data_files import Action, uri_of
+from tusk._delta.log.data_files import Action, decoded, uri_of
 from tusk._delta.log.snapshot import Snapshot
 from tusk._fs import file_systems as fs
 from tusk._fs.staging import below
@@ -43,33 +42,62 @@ _ACTIONS = {
     "checkpointMetadata": _struct(version=_LONG, tags=_PAIRS),
     "sidecar": _struct(path=_TEXT, sizeInBytes=_LONG, modificationTime=_LONG, tags=_PAIRS),
 }
+_ANY_ACTION = _struct(**_ACTIONS, cdc=_struct(**_OF_FILE))
+_FILE_FIELDS = {"path": str, "partitionValues": dict, "size": int}
+_REQUIRED_FIELDS: dict[str, dict[str, type]] = {
+    "add": _FILE_FIELDS,
+    "cdc": _FILE_FIELDS,
+    "remove": {"path": str},
+    "protocol": {"minReaderVersion": int, "minWriterVersion": int},
+}
 
 
 def parse_lines(data: bytes) -> list[Action]:
-    return [json.loads(line) for line in data.splitlines() if line.strip()]
+    """Raises an error unless the actions have the protocol's fields and types."""
+    actions = [json.loads(line) for line in data.splitlines() if line.strip()]
+    for action in actions:
+        for kind, fields in action.items():
+            for name, wanted in _REQUIRED_FIELDS.get(kind, {}).items():
+                if type(fields.get(name)) is not wanted:
+                    raise ValueError(f"{kind} has no valid {name}")
+    pa.array(actions, _ANY_ACTION)  # Checks the types of the other fields.
+    return actions
 
 
-def _parquet_actions(data: bytes) -> Iterator[Action]:
+def _parquet_actions(data: bytes) -> dict[str, pa.StructArray]:
+    """Returns the actions of each kind that the file has, with only the fields that Tusk knows."""
     table = pq.ParquetFile(pa.BufferReader(data)).read(use_threads=False)
-    for kind in filter(table.schema.names.__contains__, _ACTIONS):
-        actions = table[kind].drop_null().combine_chunks()
-        known = [name for name in _ACTIONS[kind].names if name in actions.type.names]
-        columns = {name: actions.field(name) for name in known if actions.field(name).null_count < len(actions)}
-        for values in zip(*(column.to_pylist(maps_as_pydicts="lossy") for column in columns.values())):
-            yield {kind: {name: value for name, value in zip(columns, values) if value is not None}}
+    found = {}
+    for kind in _ACTIONS:
+        if kind in table.schema.names and table[kind].null_count < len(table):
+            actions = table[kind].drop_null().combine_chunks()
+            known = [name for name in _ACTIONS[kind].names if name in actions.type.names]
+            found[kind] = pa.StructArray.from_arrays([actions.field(name) for name in known], known)
+    return found
 
 
-def read(uri: str) -> Iterator[Action]:
+def read(uri: str) -> tuple[list[Action], list[pa.StructArray]]:
+    """Returns the actions, and apart from them the `remove` actions in Parquet, which a query need not decode."""
     data = fs.read_bytes(uri)
-    for action in parse_lines(data) if uri.endswith(".json") else _parquet_actions(data):
-        if "sidecar" in action:
-            yield from read(uri_of(below(fs.parent(uri), "_sidecars"), action["sidecar"]["path"]))
-        else:
-            yield action
+    tombstones = []
+    if uri.endswith(".json"):
+        actions = parse_lines(data)
+    else:
+        by_kind = _parquet_actions(data)
+        if "remove" in by_kind:
+            tombstones.append(by_kind.pop("remove"))
+        actions = [{kind: fields} for kind, column in by_kind.items() for fields in decoded(column)]
+    if any(each.field("path").null_count for each in tombstones):
+        raise ValueError("a removed file has no path")
+    for sidecar in [action["sidecar"] for action in actions if "sidecar" in action]:
+        more_actions, more_tombstones = read(uri_of(below(fs.parent(uri), "_sidecars"), sidecar["path"]))
+        actions += more_actions
+        tombstones += more_tombstones
+    return actions, tombstones
 
 
 def actions_of(snapshot: Snapshot, removed_since_ms: int) -> list[Action]:
-    removed = (file.fields for file in snapshot.removed.values())
+    removed = (file.fields for file in snapshot.removed())
     actions: list[Any] = [
         {"protocol": snapshot.protocol},
         {"metaData": snapshot.metadata},

@@ -8,6 +8,8 @@ import time
 from typing import Any
 from urllib.parse import quote, unquote
 
+import pyarrow as pa
+
 from tusk._fs import file_systems as fs
 from tusk._fs.staging import below
 
@@ -77,6 +79,18 @@ class DataFile:
         return {
             "remove": {**kept, "deletionTimestamp": now_ms(), "dataChange": changes_data, "extendedFileMetadata": True}
         }
+
+
+def decoded(actions: pa.StructArray) -> list[dict[str, Any]]:
+    """Returns the fields of a checkpoint's actions of one kind, as a commit would have them."""
+    found: list[dict[str, Any]] = [{} for _ in range(len(actions))]
+    for name, column in zip(actions.type.names, actions.flatten()):
+        if column.null_count == len(column):
+            continue
+        for fields, value in zip(found, column.to_pylist(maps_as_pydicts="lossy")):
+            if value is not None:
+                fields[name] = value
+    return found
 
 
 def files_of(actions: list[Action], kind: str) -> list[DataFile]:

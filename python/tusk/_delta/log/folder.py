@@ -64,7 +64,7 @@ class Log:
             yield
         except PySparkException:
             raise
-        except (ValueError, KeyError, TypeError, AttributeError, pa.ArrowException) as failure:
+        except (ValueError, KeyError, TypeError, AttributeError, OverflowError, pa.ArrowException) as failure:
             text = f"The Delta log is damaged at {fs.shown(uri)} ({failure!r:.100}). Restore it from a backup."
             raise error("SparkException", "DELTA_INVALID_LOG", text) from None
 
@@ -117,12 +117,15 @@ class Log:
         earlier = sorted((each for each in listing.checkpoints if each <= version), reverse=True)
         first = next((each for each in earlier if all(map(_is_filled, listing.checkpoints[each]))), -1)
         actions: list[Action] = []
+        tombstones: list[pa.StructArray] = []
         for uri in listing.checkpoints.get(first, ()):
             with self._parsing(uri):
-                actions += checkpoints.read(uri)
+                more_actions, more_tombstones = checkpoints.read(uri)
+            actions += more_actions
+            tombstones += more_tombstones
         for later in range(first + 1, version + 1):
             actions += self.required_commit(later)
-        return self._applied(Snapshot(self.root), actions, version)
+        return self._applied(Snapshot(self.root, tombstones=tombstones), actions, version)
 
     def _applied(self, before: Snapshot, actions: list[Action], version: int) -> Snapshot:
         with self._parsing(self._commit_uri(version)):

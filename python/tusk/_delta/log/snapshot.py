@@ -3,12 +3,13 @@
 import dataclasses
 import functools
 import json
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from typing import Any
 
+import pyarrow as pa
 from pyspark.sql import types as T
 
-from tusk._delta.log.data_files import Action, DataFile
+from tusk._delta.log.data_files import Action, DataFile, decoded
 from tusk._fs import file_systems as fs
 from tusk._properties import is_true
 from tusk._pyspark.errors import refusal
@@ -22,19 +23,19 @@ class Snapshot:
     protocol: dict[str, Any] = dataclasses.field(default_factory=dict)
     metadata: dict[str, Any] = dataclasses.field(default_factory=dict)
     files: dict[tuple, DataFile] = dataclasses.field(default_factory=dict)
-    removed: dict[tuple, DataFile] = dataclasses.field(default_factory=dict)  # Older versions still need these files.
+    tombstones: Sequence[pa.StructArray] = ()  # The `remove` actions of the checkpoint that was read.
+    removed_later: dict[tuple, DataFile] = dataclasses.field(default_factory=dict)
     transactions: dict[str, dict[str, Any]] = dataclasses.field(default_factory=dict)  # By the application's id.
     domains: dict[str, dict[str, Any]] = dataclasses.field(default_factory=dict)  # Metadata that other programs keep.
 
     def after(self, actions: Iterable[Action], version: int) -> Snapshot:
         protocol, metadata = self.protocol, self.metadata
-        files, removed = dict(self.files), dict(self.removed)
+        files, removed = dict(self.files), dict(self.removed_later)
         transactions, domains = dict(self.transactions), dict(self.domains)
         for action in actions:
             if "add" in action:
                 file = DataFile(action["add"])
                 files[file.key] = file
-                removed.pop(file.key, None)
             elif "remove" in action:
                 file = DataFile(action["remove"])
                 removed[file.key] = file
@@ -45,7 +46,13 @@ class Snapshot:
                 domains[action["domainMetadata"]["domain"]] = action["domainMetadata"]
             protocol = action.get("protocol", protocol)
             metadata = action.get("metaData", metadata)
-        return Snapshot(self.root, version, protocol, metadata, files, removed, transactions, domains)
+        return Snapshot(self.root, version, protocol, metadata, files, self.tombstones, removed, transactions, domains)
+
+    def removed(self) -> list[DataFile]:
+        """Returns the files that only older versions need."""
+        earlier = [DataFile(fields) for actions in self.tombstones for fields in decoded(actions)]
+        latest = {file.key: file for file in earlier} | self.removed_later
+        return [file for key, file in latest.items() if key not in self.files]
 
     @property
     def exists(self) -> bool:
