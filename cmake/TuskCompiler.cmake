@@ -102,6 +102,9 @@ endif()
 # discarded code. One of those is arc4random, with which the packages would need glibc 2.36.
 function(tusk_link_static_libstdcxx target)
   target_link_options(${target} PRIVATE -fuse-ld=bfd -static-libstdc++ LINKER:--exclude-libs,ALL LINKER:--gc-sections)
+  # libstdc++ prints bfloat16 with this function, which the libgcc_s of Debian 12 lacks.
+  target_link_options(${target} PRIVATE LINKER:--undefined=__extendbfsf2)
+  target_link_libraries(${target} PRIVATE gcc)
 endfunction()
 
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)

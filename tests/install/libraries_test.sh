@@ -15,3 +15,7 @@ for program in "$TUSK_BIN"/examples/* "$TUSK_BIN/tusk-python"; do
   expect_contains "$needed" libtusk.so
   expect_equal "$(grep -vE '^(lib(tusk|c|m|stdc[+][+]|gcc_s|resolv)[.]so|ld-linux)' <<<"$needed" || true)" "" "$program needs"
 done
+
+# Packages do not carry libgcc_s, and that of Debian 12 and Ubuntu 22.04 is GCC 12's.
+newer=$(readelf --version-info "$TUSK_BIN"/tusk* "$TUSK_BIN"/../lib/{,native/}*.so | grep -E 'Name: GCC_(1[3-9]|[2-9][0-9])[.]' || true)
+expect_equal "$newer" "" "what is needed of a newer libgcc_s"
