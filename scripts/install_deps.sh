@@ -94,6 +94,8 @@ install_with_apt() {
   "${as_root[@]}" apt-get update -qq || die "apt-get update failed; TUSK_TOOLCHAIN=conda needs neither apt nor root"
   mapfile -t -O ${#missing[@]} missing < <(missing_optional)
   echo "Installing ${#missing[@]} packages with apt-get."
+  # After an installation that was interrupted, apt-get refuses to work until dpkg has finished it.
+  "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive dpkg --configure --pending >/dev/null
   "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive \
     apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
 }
