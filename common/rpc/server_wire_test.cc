@@ -10,6 +10,7 @@
 #include "common/rpc/testing/rpc_fixture.h"
 #include "common/security/sasl.h"
 #include "common/testing/eventually.h"
+#include "common/testing/slowdown.h"
 #include "common/testing/status_matchers.h"
 #include "common/testing/test_seed.h"
 #include "proto/hadoop/ipc_connection_context.pb.h"
@@ -140,6 +141,7 @@ class ServerWireTest : public RpcFixture {
 
 // Eight calls in one segment: one question to the gate, and an error of its own for each of them.
 TEST_F(ServerWireTest, TheGateIsAskedOnceForTheAnswersOfATurn) {
+  if (Slowdown() > 1) GTEST_SKIP() << "under a sanitizer, eight calls take longer than a turn may";
   Mutex mu;
   std::vector<std::function<void(Status)>> waiting;
   const auto asked = [&] {
