@@ -13,11 +13,25 @@ endif()
 # std::string (GCC bug 105329).
 set(precompiled_options -Wno-stringop-overflow -Wno-stringop-overread -Wno-array-bounds)
 
+# In C++23, each file that includes <chrono> instantiates all of std::format, which adds up to a twentieth of the build.
+# These declarations make it use the copy in libstdc++, as C++20 does. That copy does not know C++23's "{:?}".
+# The names are private to libstdc++, so a later release may have others.
+set(prebuilt_format ${PROJECT_BINARY_DIR}/precompiled/prebuilt_format.h)
+file(CONFIGURE OUTPUT ${prebuilt_format} CONTENT [[
+#include <format>
+#if _GLIBCXX_RELEASE == 16
+namespace std::__format {
+extern template _Sink_iter<char> __do_vformat_to(_Sink_iter<char>, string_view, format_context&);
+extern template _Sink_iter<wchar_t> __do_vformat_to(_Sink_iter<wchar_t>, wstring_view, wformat_context&);
+}
+#endif
+]])
+
 set(standard_headers
     <algorithm> <array> <atomic> <charconv> <chrono> <cmath> <condition_variable> <deque> <filesystem> <fstream>
     <functional> <future> <list> <map> <memory> <mutex> <numeric> <optional> <queue> <ranges> <set> <shared_mutex>
     <span> <sstream> <string> <string_view> <thread> <unordered_map> <unordered_set> <utility> <variant> <vector>
-    <fmt/core.h>
+    <fmt/core.h> ${prebuilt_format}
     # What protoc writes includes all of these.
     <google/protobuf/extension_set.h> <google/protobuf/generated_enum_util.h>
     <google/protobuf/generated_message_util.h> <google/protobuf/io/zero_copy_stream_impl_lite.h>

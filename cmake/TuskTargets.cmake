@@ -25,6 +25,8 @@ function(tusk_optimize target)
     tusk_precompiled(${target} ${ARGN})
   elseif(level STREQUAL -Og)
     tusk_precompiled(${target} cold)
+    # Temporaries that share stack slots need clean-up code, which takes a twentieth of the time to compile.
+    target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-fstack-reuse=none>)
   elseif(level STREQUAL -O1)
     tusk_precompiled(${target} warm)
   else()
