@@ -230,7 +230,7 @@ class Features(WithContext):
         self.sc.parallelize(records, 1).groupBy(bool).saveAsPickleFile(f"file://{self.folder}/out")
         with open(f"{self.folder}/out/part-00000", "rb") as file:
             # The paths of this file and of Python's own may contain the word.
-            without_paths = file.read().replace(__file__.encode(), b"").replace(collections.__file__.encode(), b"")
+            without_paths = file.read().replace(__file__.encode(), b"").replace(collections.__path__[0].encode(), b"")
         self.assertNotIn(b"tusk", without_paths)
         self.assertEqual(self.sc.pickleFile(f"file://{self.folder}/out").values().flatMap(iter).collect(), records)
 
