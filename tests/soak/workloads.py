@@ -173,7 +173,8 @@ def native_rdd(user, folder, draw):
         BUILD / "tests/ordered_rdd",
         *draw.choice([[], [f"{folder}/numbers", "130"], [f"{folder}/numbers", "1"]]),
     ]
-    options = ["--mode", draw.choice(["disk", "memory"]), "-D", "dfs.blocksize=128m"]
+    # The largest file must be one block. The NameNode asks for that much room for each block on its way to a worker.
+    options = ["--mode", draw.choice(["disk", "memory"]), "-D", "dfs.blocksize=32m"]
     found = user.run("tusk", "job", "run", *options, *program)
     assert found.split()[-2:] == [b"200000", b"200000"], f"records, and distinct ones: {found}"
 
