@@ -1,11 +1,11 @@
 #include "datanode/storage/replica_store.h"
 
 #include <algorithm>
-#include <latch>
 
 #include "common/base/bytes.h"
 #include "common/base/log.h"
 #include "common/base/random.h"
+#include "common/concurrent/notification.h"
 #include "datanode/storage/crawl.h"
 #include "datanode/storage/known_volumes.h"
 #include "datanode/storage/meta_file.h"
@@ -166,12 +166,12 @@ Status ReplicaStore::LoadPool() {
   const StorageIdentity mine = identity();
   const auto& volumes = volumes_->all();
   std::vector<StatusOr<CrawlResult>> results(volumes.size(), CrawlResult());
-  // It is shared because the last count_down may still be returning when the wait is over.
-  const auto all_read = std::make_shared<std::latch>(std::ssize(volumes));
+  // A std::latch would wait inside libstdc++, where ThreadSanitizer cannot see it.
+  std::vector<Notification> finished(volumes.size());
   for (size_t i = 0; i < volumes.size(); ++i) {
-    const auto read = [&, i, all_read] {
+    const auto read = [&, i] {
       results[i] = ReadVolume(volumes[i].get(), mine, deps_.open_index, options_.boot_id);
-      all_read->count_down();
+      finished[i].Notify();
     };
     if (i < deps_.loaders.size()) {
       deps_.loaders[i]->Post(read);
@@ -179,7 +179,7 @@ Status ReplicaStore::LoadPool() {
       read();
     }
   }
-  all_read->wait();
+  for (Notification& volume : finished) volume.Wait();
   // The volumes' order decides which of two equal replicas stays, whichever disk was faster.
   for (size_t i = 0; i < volumes.size(); ++i) {
     ASSIGN_OR_RETURN(const CrawlResult found, std::move(results[i]));
