@@ -1,31 +1,25 @@
-"""OPTIMIZE rewrites small files into large ones, and ZORDER BY brings rows with similar values into the same file."""
+"""OPTIMIZE rewrites small files into large ones, or with ZORDER BY all files."""
 
 import collections
 import itertools
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from typing import Any
 
-from pyspark.sql import types as T
-
-from tusk._delta import output, schemas, targets
-from tusk._delta.log import statistics
+from tusk._delta import output, targets, z_order
 from tusk._delta.log.data_files import DataFile, now_ms
 from tusk._delta.sources import DeltaFiles, frame_of, inputs_of, partition_of, rows_of, scan_of
 from tusk._delta.targets import Target
 from tusk._delta.transaction import SETTINGS, Transaction
 from tusk._driver.settings import size
-from tusk._pyspark.errors import analysis_error, error, quoted
-from tusk._tables.analysis import projections as P
+from tusk._pyspark.errors import analysis_error
 from tusk._tables.analysis.frames import Frame
-from tusk._tables.analysis.resolver import Resolver
 from tusk._tables.files.listing import File
 from tusk._tables.files.locality import Part
 from tusk._tables.plan import expressions as E
-from tusk._tables.plan.expressions import Expr, SortKey
 from tusk._tables.session import Session
-from tusk._tables.syntax.tree import Name, Syntax
+from tusk._tables.syntax.tree import Syntax
 
-type Bin = list[DataFile]  # Files of one partition, which one task rewrites.
+type Bin = list[DataFile]  # Files of one partition, which are rewritten together.
 
 _SIZES = "struct<min: bigint, max: bigint, avg: double, totalFiles: bigint, totalSize: bigint>"
 _RESULT = (
@@ -33,8 +27,6 @@ _RESULT = (
     f"filesRemoved: {_SIZES}, partitionsOptimized: bigint, numBatches: bigint, totalConsideredFiles: bigint, "
     "totalFilesSkipped: bigint, startTimeMs: bigint, endTimeMs: bigint>"
 )
-_MOST_RANK_BITS = 10
-_KEY_BITS = 60
 
 
 class _BinnedFiles(DeltaFiles):
@@ -77,54 +69,14 @@ def _packed(files: list[DataFile], least_bytes: int, most_bytes: int) -> list[Bi
     return [each for each in bins if len(each) > 1 or any(file.deletion_vector for file in each)]
 
 
-def _order_columns(change: Transaction, resolver: Resolver, names: Sequence[tuple[str, ...]]) -> list[Expr]:
-    table = change.table
-    columns = []
-    for name in names:
-        field = schemas.find(table.schema, name[0])
-        if not field or field.name in table.partition_by:
-            condition = "DELTA_ZORDERING_ON_PARTITION_COLUMN" if field else "DELTA_ZORDERING_COLUMN_DOES_NOT_EXIST"
-            text = f"ZORDER BY needs columns of {table.name} other than its partition columns, and {quoted(*name)} is none."
-            raise error("IllegalArgumentException", condition, text)
-        columns.append(resolver.resolve(Name(name)))
-        if isinstance(columns[-1].type, (T.ArrayType, T.MapType, T.StructType)):
-            raise analysis_error(
-                "DELTA_ZORDERING_ON_COLUMN_WITHOUT_STATS", f"{quoted(*name)} has no statistics to order by."
-            )
-    return columns
-
-
-def _in_z_order(change: Transaction, rows: Frame, names: Sequence[tuple[str, ...]]) -> Frame:
-    """Sorts each bin by a key in which the bits of the columns' ranks alternate."""
-    resolver = change.session.resolver.within(rows)
-    columns = _order_columns(change, resolver, names)
-    if len(columns) == 1:
-        return P.sort(resolver, rows, [SortKey(columns[0])], whole=False)
-    bits = max(min(_MOST_RANK_BITS, _KEY_BITS // len(columns)), 1)
-    bin_number = scan_of(rows).partition
-    rank = f"(percent_rank() OVER (PARTITION BY $1 ORDER BY $0) * {(1 << bits) - 1})::bigint"
-    ranks = [resolver.sql(rank, column, bin_number) for column in columns[:_KEY_BITS]]
-    places = itertools.product(range(bits), range(len(ranks)))
-    terms = [f"shiftleft(shiftright(${at}, {bit}) & 1, {place})" for place, (bit, at) in enumerate(places)]
-    key = resolver.sql(" | ".join(terms), *ranks)
-    keyed = P.project(resolver, rows, [*(P.Item(f.column, [f.name]) for f in rows.fields), P.Item(key, ["key"])])
-    binned = P.repartition(resolver, keyed, rows.node.layout.partitions, [bin_number], by_id=True)
-    return P.sort(resolver, binned, [SortKey(keyed.columns[-1])], whole=False).showing(keyed.fields[:-1])
-
-
 def _rewrite(change: Transaction, bins: list[Bin], order: Sequence[tuple[str, ...]], most_bytes: int) -> None:
-    files = list(itertools.chain(*bins))
-    rows = frame_of(change.session, change.table, _BinnedFiles(change, bins))
-    options: Mapping[str, str] = {}
     if order:
-        rows = _in_z_order(change, rows, order)
-    if not files:
-        return
-    if order:
-        count = sum(statistics.live_rows(change.root, file) for file in files)
-        options = {"maxrecordsperfile": str(count * most_bytes // sum(file.size for file in files) + 1)}
-    change.remove(files)
-    output.add_rows(change, rows, options)
+        rows = z_order.ordered_rows(change.session, change.table, bins, order, most_bytes)
+    else:
+        rows = frame_of(change.session, change.table, _BinnedFiles(change, bins))
+    if bins:
+        change.remove(list(itertools.chain(*bins)))
+        output.add_rows(change, rows)
 
 
 def _sizes(files: list[DataFile]) -> tuple[Any, ...]:
