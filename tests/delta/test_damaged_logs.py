@@ -76,3 +76,29 @@ def test_a_wrong_value_in_a_commit_gives_no_python_error(spark, sound, tmp_path)
                 faults[place[1:], repr(value)] = f"{statement}: {failure!r:.100}"
                 break
     assert not faults, "\n".join(map(str, faults.items()))
+
+
+def with_property(sound, folder, key, value):
+    """Returns a copy of the table, whose first commit has this property."""
+    shutil.copytree(sound, folder)
+    commit = folder / f"_delta_log/{0:020}.json"
+    at = next(at for at, line in enumerate(commit.read_text().splitlines()) if "metaData" in json.loads(line))
+    damage(commit, (at, "metaData", "configuration", key), value)
+    return folder
+
+
+@pytest.mark.parametrize("value", ["", "0", "ten", None])
+def test_a_wrong_checkpoint_interval_does_not_fail_a_committed_change(spark, sound, tmp_path, value):
+    folder = with_property(sound, tmp_path / "table", "delta.checkpointInterval", value)
+    run(spark, folder, "DELETE FROM $ WHERE id = 2")
+    assert run(spark, folder, "SELECT id FROM $ ORDER BY id") == [(1,), (3,), (4,), (5,), (8,)]
+
+
+def test_a_wrong_number_of_indexed_columns_is_named_and_can_be_mended(spark, sound, tmp_path):
+    key = "delta.dataSkippingNumIndexedCols"
+    folder = with_property(sound, tmp_path / "table", key, "all")
+    with pytest.raises(PySparkException, match=f"{key} must be a number, not all"):
+        run(spark, folder, "INSERT INTO $ VALUES (9, 1)")
+    run(spark, folder, f"ALTER TABLE $ SET TBLPROPERTIES ({key} = 2147483647)")
+    run(spark, folder, "INSERT INTO $ VALUES (9, 1)")
+    assert run(spark, folder, "SELECT p FROM $ WHERE id = 9") == [(1,)]

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from pyspark.sql import types as T
 
 from tusk._delta import schemas, values
-from tusk._delta.log import statistics
+from tusk._delta.log import properties, statistics
 from tusk._delta.log.data_files import DataFile, logged_path
 from tusk._delta.log.snapshot import Snapshot
 from tusk._delta.transaction import Transaction
@@ -38,7 +38,7 @@ def _indexed_columns(table: Snapshot) -> set[statistics.Path]:
     if listed := table.properties.get("delta.dataSkippingStatsColumns"):
         wanted = [column_name(name.strip()) for name in listed.split(",")]
         return {path for shown, path in stored.items() if any(shown[: len(name)] == name for name in wanted)}
-    count = int(table.properties.get("delta.dataSkippingNumIndexedCols", 32))
+    count = properties.number(table, "delta.dataSkippingNumIndexedCols", 32)
     return set(itertools.islice(stored.values(), None if count < 0 else count))
 
 

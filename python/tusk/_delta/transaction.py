@@ -150,7 +150,7 @@ class Transaction:
         }
         table = dataclasses.replace(table, protocol=protocol, metadata={**metadata, "configuration": settings})
         if table.maps_columns:
-            last_id = int(self.table.properties.get(properties.LAST_COLUMN_ID, 0))
+            last_id = properties.number(self.table, properties.LAST_COLUMN_ID, 0)
             keeps_names = self.before.exists and not self.before.maps_columns  # Its files exist already.
             schema, last_id = schemas.with_mapping(table.schema, last_id, keeps_names)
             settings = {**settings, properties.LAST_COLUMN_ID: str(last_id)}
@@ -170,7 +170,7 @@ class Transaction:
             )
             raise analysis_error("DELTA_FEATURES_REQUIRE_MANUAL_ENABLEMENT", text)
         reader, writer = (
-            int(table.properties.get(key, 1)) for key in (properties.READER_VERSION, properties.WRITER_VERSION)
+            properties.number(table, key, 1) for key in (properties.READER_VERSION, properties.WRITER_VERSION)
         )
         return features.upgraded(protocol, asked | needed, reader, writer)
 

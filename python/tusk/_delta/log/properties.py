@@ -25,7 +25,7 @@ _UNIT_MS = {
 }
 _AMOUNT = rf"(\d+)\s+({'|'.join(_UNIT_MS)})s?"
 _FLAG = "true|false", "true or false"
-_COUNT = r"[1-9]\d{0,8}", "a positive number"
+_COUNT = r"[1-9]\d{0,9}", "a positive number"
 _INTERVAL = rf"(interval\s+)?({_AMOUNT}\s*)+", "a time such as 'interval 7 days'"
 # The pattern of each property's values, and how a message describes them.
 _VALUES = {
@@ -37,7 +37,7 @@ _VALUES = {
     WRITER_VERSION: ("[1-7]", "a number from 1 to 7"),
     "delta.checkpointInterval": _COUNT,
     "delta.checkpointPolicy": ("classic|v2", "classic or v2"),
-    "delta.dataSkippingNumIndexedCols": (r"-1|\d{1,9}", "a number"),
+    "delta.dataSkippingNumIndexedCols": (r"-1|\d{1,10}", "a number"),
     "delta.dataSkippingStatsColumns": (".*", "a list of columns"),
     "delta.deletedFileRetentionDuration": _INTERVAL,
     "delta.enableDeletionVectors": _FLAG,
@@ -107,9 +107,18 @@ def needed_features(properties: Mapping[str, str]) -> set[str]:
     return named.union(name for name, is_used in uses.items() if is_used)
 
 
+def _stored(snapshot: Snapshot, key: str, default: str) -> str:
+    """Checks the value again, because another program may have written it."""
+    _, text = _checked(key, str(snapshot.properties.get(key, default)))
+    return text
+
+
+def number(snapshot: Snapshot, key: str, default: int) -> int:
+    return int(_stored(snapshot, key, str(default)))
+
+
 def _interval_ms(snapshot: Snapshot, key: str, default: str) -> int:
-    text = snapshot.properties.get(key, default)
-    _checked(key, text)
+    text = _stored(snapshot, key, default)
     return sum(int(count) * _UNIT_MS[unit] for count, unit in re.findall(_AMOUNT, text.lower()))
 
 
@@ -122,7 +131,7 @@ def log_retention_ms(snapshot: Snapshot) -> int:
 
 
 def checkpoint_interval(snapshot: Snapshot) -> int:
-    return int(snapshot.properties.get("delta.checkpointInterval", 10))
+    return number(snapshot, "delta.checkpointInterval", 10)
 
 
 def deletes_expired_log(snapshot: Snapshot) -> bool:
