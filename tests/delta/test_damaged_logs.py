@@ -12,6 +12,7 @@ from tusk.errors import SparkException
 SEED = int(os.environ.get("TUSK_TEST_SEED") or random.randrange(1 << 32))
 ROUNDS = 1000 if os.environ.get("TUSK_DEEP") else 60
 WRONG_VALUES = [None, -1, 2**70, 1.5, True, "", "text", "{}", [], [1], {}, {"a": 1}]
+PROPERTIES = "metaData", "configuration"
 STATEMENTS = [
     "SELECT * FROM $ WHERE id > 1 AND p = 0",
     "DESCRIBE HISTORY $",
@@ -78,25 +79,36 @@ def test_a_wrong_value_in_a_commit_gives_no_python_error(spark, sound, tmp_path)
     assert not faults, "\n".join(map(str, faults.items()))
 
 
-def with_property(sound, folder, key, value):
-    """Returns a copy of the table, whose first commit has this property."""
+def damaged_copy(sound, folder, place, value):
+    """Returns a copy of the table with a wrong value in its first commit. `place` begins with the kind of action."""
     shutil.copytree(sound, folder)
     commit = folder / f"_delta_log/{0:020}.json"
-    at = next(at for at, line in enumerate(commit.read_text().splitlines()) if "metaData" in json.loads(line))
-    damage(commit, (at, "metaData", "configuration", key), value)
+    at = next(at for at, line in enumerate(commit.read_text().splitlines()) if place[0] in json.loads(line))
+    damage(commit, (at, *place), value)
     return folder
+
+
+def test_a_feature_without_a_name_is_reported(spark, sound, tmp_path):
+    folder = damaged_copy(sound, tmp_path / "table", ("protocol", "writerFeatures", 0), None)
+    with pytest.raises((PySparkException, SparkException), match="log is damaged.*a feature has no name"):
+        run(spark, folder, "DESCRIBE DETAIL $")
+
+
+def test_the_history_leaves_out_a_number_that_is_too_large(spark, sound, tmp_path):
+    folder = damaged_copy(sound, tmp_path / "table", ("commitInfo", "readVersion"), 2**70)
+    assert [row.readVersion for row in run(spark, folder, "DESCRIBE HISTORY $")] == [1, 0, None]
 
 
 @pytest.mark.parametrize("value", ["", "0", "ten", None])
 def test_a_wrong_checkpoint_interval_does_not_fail_a_committed_change(spark, sound, tmp_path, value):
-    folder = with_property(sound, tmp_path / "table", "delta.checkpointInterval", value)
+    folder = damaged_copy(sound, tmp_path / "table", (*PROPERTIES, "delta.checkpointInterval"), value)
     run(spark, folder, "DELETE FROM $ WHERE id = 2")
     assert run(spark, folder, "SELECT id FROM $ ORDER BY id") == [(1,), (3,), (4,), (5,), (8,)]
 
 
 def test_a_wrong_number_of_indexed_columns_is_named_and_can_be_mended(spark, sound, tmp_path):
     key = "delta.dataSkippingNumIndexedCols"
-    folder = with_property(sound, tmp_path / "table", key, "all")
+    folder = damaged_copy(sound, tmp_path / "table", (*PROPERTIES, key), "all")
     with pytest.raises(PySparkException, match=f"{key} must be a number, not all"):
         run(spark, folder, "INSERT INTO $ VALUES (9, 1)")
     run(spark, folder, f"ALTER TABLE $ SET TBLPROPERTIES ({key} = 2147483647)")

@@ -43,6 +43,8 @@ def _as_column(value: Any, kind: str) -> Any:
         if not isinstance(value, Mapping):
             return None
         return {key: each if isinstance(each, str) else json.dumps(each) for key, each in value.items()}
+    if type(value) is int and value.bit_length() > 63:
+        return None
     return value if type(value) is {"string": str, "bigint": int, "boolean": bool}[kind] else None
 
 

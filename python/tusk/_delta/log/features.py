@@ -40,6 +40,8 @@ def _check(snapshot: Snapshot, action: str, role: str, most: int, supported: set
 
 
 def check_readable(snapshot: Snapshot) -> None:
+    if None in features_of(snapshot.protocol):
+        raise ValueError("a feature has no name")
     _check(snapshot, "Reading", "reader", _NAMED_READER, _READABLE)
 
 
