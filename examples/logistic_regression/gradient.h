@@ -28,25 +28,43 @@ namespace internal {
 
 inline constexpr size_t kBatch = 256;
 
-// Eight features and two: the loads and sums of a point as the processor has them. Written so and
-// not left to the compiler, which takes half as wide ones where it does not know the processor.
-using Eight = double __attribute__((vector_size(64)));
+// A point's ten features are two vectors of four and one of two. Wider vectors would be slower on
+// most processors: without AVX-512, the compiler keeps them in memory.
+using Four = double __attribute__((vector_size(32)));
 using Two = double __attribute__((vector_size(16)));
-using EightBits = uint64_t __attribute__((vector_size(64)));
+using FourBits = uint64_t __attribute__((vector_size(32)));
 static_assert(kFeatures == 10);
 
+struct Vectors {
+  __attribute__((always_inline)) explicit Vectors(const Features& features) {
+    std::memcpy(&low, &features[0], sizeof(low));
+    std::memcpy(&high, &features[4], sizeof(high));
+    std::memcpy(&rest, &features[8], sizeof(rest));
+  }
+
+  __attribute__((always_inline)) void CopyTo(Features* features) const {
+    std::memcpy(&(*features)[0], &low, sizeof(low));
+    std::memcpy(&(*features)[4], &high, sizeof(high));
+    std::memcpy(&(*features)[8], &rest, sizeof(rest));
+  }
+
+  Four low;
+  Four high;
+  Two rest;
+};
+
 // e^values, |values| <= 700, to some units in the last place. Without branches and calls, so that
-// eight are computed at a time; std::exp would be most of an iteration's time. e^v = 2^n e^r with
+// four are computed at a time; std::exp would be most of an iteration's time. e^v = 2^n e^r with
 // n = round(v / ln 2): a polynomial for |r| <= ln(2) / 2, and n put into the exponent's bits.
-inline __attribute__((always_inline)) void Exponentials(Eight* values) {
+inline __attribute__((always_inline)) void Exponentials(Four* values) {
   constexpr double kRound = 0x1.8p52;  // adding it rounds to an integer, which its low bits show
   constexpr double kLog2E = 1.4426950408889634;
   constexpr double kLn2High = 0x1.62e42fefa38p-1;
   constexpr double kLn2Low = 0x1.ef35793c7673p-45;
-  const Eight rounded = *values * kLog2E + kRound;
-  const Eight n = rounded - kRound;
-  const Eight r = (*values - n * kLn2High) - n * kLn2Low;
-  Eight p = r * (1.0 / 6227020800) + 1.0 / 479001600;
+  const Four rounded = *values * kLog2E + kRound;
+  const Four n = rounded - kRound;
+  const Four r = (*values - n * kLn2High) - n * kLn2Low;
+  Four p = r * (1.0 / 6227020800) + 1.0 / 479001600;
   p = p * r + 1.0 / 39916800;
   p = p * r + 1.0 / 3628800;
   p = p * r + 1.0 / 362880;
@@ -60,13 +78,12 @@ inline __attribute__((always_inline)) void Exponentials(Eight* values) {
   p = p * r + 1.0;
   p = p * r + 1.0;
   constexpr uint64_t kOne = 0x3FF0000000000000ull;
-  *values = p * reinterpret_cast<Eight>((reinterpret_cast<EightBits>(rounded) << 52) + kOne);
+  *values = p * reinterpret_cast<Four>((reinterpret_cast<FourBits>(rounded) << 52) + kOne);
 }
 
-// One version for each generation of processors; the loader takes the one that runs here.
+// One version for processors with AVX2 and one for the others; the loader chooses.
 #if defined(__x86_64__) && defined(__GNUC__) && !defined(__clang__)
-#define LR_FOR_EACH_PROCESSOR \
-  __attribute__((target_clones("arch=x86-64-v4", "arch=x86-64-v3", "default")))
+#define LR_FOR_EACH_PROCESSOR __attribute__((target_clones("arch=x86-64-v3", "default")))
 #else
 #define LR_FOR_EACH_PROCESSOR
 #endif
@@ -74,41 +91,33 @@ inline __attribute__((always_inline)) void Exponentials(Eight* values) {
 // Of at most kBatch points.
 LR_FOR_EACH_PROCESSOR inline void AddBatch(const Point* points, size_t count,
                                            const Weights& weights, Gradient* gradient) {
-  alignas(Eight) double factor[kBatch] = {};
-  Eight x;
-  Two rest;
-  Eight w;
-  Two w_rest;
-  std::memcpy(&w, &weights[0], sizeof(w));
-  std::memcpy(&w_rest, &weights[8], sizeof(w_rest));
+  alignas(Four) double factor[kBatch] = {};
+  const Vectors w(weights);
   for (size_t i = 0; i < count; ++i) {
-    std::memcpy(&x, &points[i].x[0], sizeof(x));
-    std::memcpy(&rest, &points[i].x[8], sizeof(rest));
-    x *= w;
-    rest =
-        rest * w_rest + (Two{x[0], x[1]} + Two{x[2], x[3]}) + (Two{x[4], x[5]} + Two{x[6], x[7]});
-    const double margin = -points[i].y * (rest[0] + rest[1]);
+    const Vectors x(points[i].x);
+    const Four low = x.low * w.low;
+    const Four high = x.high * w.high;
+    const Two dot = x.rest * w.rest + (Two{low[0], low[1]} + Two{low[2], low[3]}) +
+                    (Two{high[0], high[1]} + Two{high[2], high[3]});
+    const double margin = -points[i].y * (dot[0] + dot[1]);
     factor[i] = margin > 700 ? 700 : margin < -700 ? -700 : margin;
   }
-  for (size_t i = 0; i < count; i += 8) {
-    std::memcpy(&x, &factor[i], sizeof(x));
-    Exponentials(&x);
-    x = 1 / (1 + x) - 1;
-    std::memcpy(&factor[i], &x, sizeof(x));
+  for (size_t i = 0; i < count; i += 4) {
+    Four values;
+    std::memcpy(&values, &factor[i], sizeof(values));
+    Exponentials(&values);
+    values = 1 / (1 + values) - 1;
+    std::memcpy(&factor[i], &values, sizeof(values));
   }
   for (size_t i = 0; i < count; ++i) factor[i] *= points[i].y;
-  Eight sum;
-  Two sum_rest;
-  std::memcpy(&sum, &gradient->sum[0], sizeof(sum));
-  std::memcpy(&sum_rest, &gradient->sum[8], sizeof(sum_rest));
+  Vectors sum(gradient->sum);
   for (size_t i = 0; i < count; ++i) {
-    std::memcpy(&x, &points[i].x[0], sizeof(x));
-    std::memcpy(&rest, &points[i].x[8], sizeof(rest));
-    sum += factor[i] * x;
-    sum_rest += factor[i] * rest;
+    const Vectors x(points[i].x);
+    sum.low += factor[i] * x.low;
+    sum.high += factor[i] * x.high;
+    sum.rest += factor[i] * x.rest;
   }
-  std::memcpy(&gradient->sum[0], &sum, sizeof(sum));
-  std::memcpy(&gradient->sum[8], &sum_rest, sizeof(sum_rest));
+  sum.CopyTo(&gradient->sum);
   gradient->points += static_cast<int64_t>(count);
 }
 

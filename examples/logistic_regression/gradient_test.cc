@@ -43,13 +43,13 @@ TEST(GradientTest, ExponentialsAreThoseOfTheLibraryToThirteenDigits) {
   std::vector<double> values;
   for (double v = -700; v <= 700; v += 0.37) values.push_back(v);
   values.insert(values.end(), {0.0, -0.0, 1e-300, 0.34657359027997264, -0.34657359027997264});
-  values.resize((values.size() + 7) / 8 * 8);
+  values.resize((values.size() + 3) / 4 * 4);
   std::vector<double> results(values.size());
-  for (size_t i = 0; i < values.size(); i += 8) {
-    internal::Eight eight;
-    std::memcpy(&eight, &values[i], sizeof(eight));
-    internal::Exponentials(&eight);
-    std::memcpy(&results[i], &eight, sizeof(eight));
+  for (size_t i = 0; i < values.size(); i += 4) {
+    internal::Four four;
+    std::memcpy(&four, &values[i], sizeof(four));
+    internal::Exponentials(&four);
+    std::memcpy(&results[i], &four, sizeof(four));
   }
   for (size_t i = 0; i < values.size(); ++i) {
     const double expected = std::exp(values[i]);
