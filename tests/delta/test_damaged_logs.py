@@ -111,6 +111,8 @@ def test_a_wrong_number_of_indexed_columns_is_named_and_can_be_mended(spark, sou
     folder = damaged_copy(sound, tmp_path / "table", (*PROPERTIES, key), "all")
     with pytest.raises(PySparkException, match=f"{key} must be a number, not all"):
         run(spark, folder, "INSERT INTO $ VALUES (9, 1)")
+    with pytest.raises(PySparkException, match="at most 2147483647, not 2147483648"):
+        run(spark, folder, f"ALTER TABLE $ SET TBLPROPERTIES ({key} = 2147483648)")
     run(spark, folder, f"ALTER TABLE $ SET TBLPROPERTIES ({key} = 2147483647)")
     run(spark, folder, "INSERT INTO $ VALUES (9, 1)")
     assert run(spark, folder, "SELECT p FROM $ WHERE id = 9") == [(1,)]

@@ -24,6 +24,7 @@ _UNIT_MS = {
     "week": 604_800_000,
 }
 _AMOUNT = rf"(\d+)\s+({'|'.join(_UNIT_MS)})s?"
+_LARGEST_NUMBER = 2**31 - 1  # Spark reads the numbers as 32-bit integers.
 _FLAG = "true|false", "true or false"
 _COUNT = r"[1-9]\d{0,9}", "a positive number"
 _INTERVAL = rf"(interval\s+)?({_AMOUNT}\s*)+", "a time such as 'interval 7 days'"
@@ -86,6 +87,9 @@ def _checked(key: str, value: str) -> tuple[str, str]:
     pattern, wanted = _VALUES[spelled(key)]
     if not re.fullmatch(pattern, value.strip(), re.IGNORECASE):
         raise error("IllegalArgumentException", "", f"The table property {spelled(key)} must be {wanted}, not {value}.")
+    if value.strip().isdecimal() and int(value) > _LARGEST_NUMBER:
+        text = f"The table property {spelled(key)} must be at most {_LARGEST_NUMBER}, not {value}."
+        raise error("IllegalArgumentException", "", text)
     return spelled(key), value
 
 
