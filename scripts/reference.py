@@ -12,7 +12,7 @@ from xml.etree import ElementTree
 ROOT = Path(__file__).resolve().parent.parent
 NAME_COLUMNS = slice(2, 26)
 # The help of these commands is printed by Java, and is left out of the page.
-WITHOUT_HELP = ("distcp", "classpath", "bench")
+WITHOUT_HELP = ("distcp", "fetchdt", "classpath", "bench")
 SHARED_OPTIONS = re.compile(r"(?s)\n+Generic options supported are:.*?\[commandOptions\]\n")
 
 
