@@ -30,6 +30,9 @@ constexpr int64_t kGatedBytesPerTurn = 64 << 10;            // what is more does
 constexpr int kReadsPerTurn = 16;                           // then other connections have theirs
 constexpr Duration kTurn = std::chrono::microseconds(500);  // likewise, but for the call under way
 constexpr size_t kMaxAnswerBytes = 128 << 20;
+// By default the kernel takes megabytes for a client that does not read, before back-pressure begins.
+// Unlike a smaller send buffer, this limit leaves out the bytes in flight, so it slows no reader.
+constexpr int kMaxKernelUnsentBytes = 128 << 10;
 // These limit a caller who has yet to log in. A ticket of Active Directory lists its user's groups.
 constexpr int64_t kMaxHandshakeFrameBytes = 32 << 10;
 constexpr int64_t kMaxTicketFrameBytes = 72 << 10;
@@ -155,6 +158,8 @@ void ServerConnection::Start() {
   socket_->non_blocking(true, error);
   socket_->set_option(tcp::no_delay(true), error);
   socket_->set_option(boost::asio::socket_base::keep_alive(true), error);
+  ::setsockopt(descriptor_, IPPROTO_TCP, TCP_NOTSENT_LOWAT, &kMaxKernelUnsentBytes,
+               sizeof(kMaxKernelUnsentBytes));
   ArmRead();
 }
 

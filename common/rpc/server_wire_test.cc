@@ -79,7 +79,8 @@ struct Answer {
 // A client made of bytes.
 class Wire {
  public:
-  explicit Wire(const HostPort& to) : socket_(Socket::Connect(to, {}).value()) {}
+  explicit Wire(const HostPort& to, const ConnectOptions& options = {})
+      : socket_(Socket::Connect(to, options).value()) {}
 
   Wire& Send(std::string_view bytes) {
     const Status sent = socket_.SendAll(bytes, Deadline::After(10s));
@@ -615,6 +616,15 @@ TEST_F(ServerWireTest, ClientThatDoesNotReadIsNotReadAndClosedWhenItStalls) {
   EXPECT_TRUE(Eventually(10s, [&] { return server_->stats().dropped_connections == 1; }));
   EXPECT_LT(server_->stats().calls, 200);
   ExpectServing();
+}
+
+TEST_F(ServerWireTest, TheKernelHoldsLittleForAClientThatDoesNotRead) {
+  StartServer({.pause_unsent_bytes = 64 << 10, .stall_timeout = 100ms});
+  Wire wire(to_, {.receive_buffer_bytes = 4096});
+  wire.Send(kPreamble).Send(Bytes(kContextBytes));
+  wire.Send(CallBytes(1, "big", std::to_string(16 << 20)));
+  ASSERT_TRUE(Eventually(10s, [&] { return server_->stats().dropped_connections == 1; }));
+  EXPECT_LT(server_->stats().sent_bytes, 512 << 10);
 }
 
 TEST_F(ServerWireTest, UnsentAnswersAboveTheBoundCloseTheConnection) {

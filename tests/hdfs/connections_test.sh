@@ -46,7 +46,8 @@ crowd() {
   local crowd_pid=$CROWD_PID
   read -r -t 60 there <&"${CROWD[0]}" || fail "$name: the crowd does not stand"
   expect_equal "$there" there
-  eventually 30 at_rest "$pid"  # its answers fill the crowd's sockets first
+  # It first makes about 1 MB of answers for each client that does not read, which takes long on a busy machine.
+  eventually 90 at_rest "$pid"
   # A stall of the machine or its disk spoils one short sample. A server that suffers from the crowd spoils them all.
   for _ in 1 2 3; do
     crowded=$(operations)
