@@ -108,6 +108,8 @@ def merge_into_delta(folder, column):
             with contextlib.suppress(DeltaConcurrentModificationException):
                 merge.execute()
                 break
+    with contextlib.suppress(DeltaConcurrentModificationException):
+        table.optimize().executeZOrderBy("id", "text")
     print(*table.toDF().selectExpr(f"min({column})", f"max({column})", "count(*)").first())
 
 

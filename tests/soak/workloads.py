@@ -252,7 +252,7 @@ def stream_files(user, folder, draw):
 
 
 def merge_into_delta(user, folder, draw):
-    """Two programs each add 1 to their own column three times. They change the same rows, so their merges conflict."""
+    """Two programs each add 1 to their own column three times, and optimize. They change the same rows, so they conflict."""
     user.submit("create_delta_table", folder)
     with ThreadPoolExecutor() as pool:
         programs = [pool.submit(user.submit, "merge_into_delta", folder, column) for column in "ab"]
