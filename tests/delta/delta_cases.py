@@ -24,6 +24,7 @@ SETTINGS = {
 }
 CHANGED_SETTINGS = (
     "spark.databricks.delta.commitInfo.userMetadata",
+    "spark.databricks.delta.optimize.zorder.checkStatsCollection.enabled",
     "spark.databricks.delta.retentionDurationCheck.enabled",
     "spark.databricks.delta.schema.autoMerge.enabled",
     "spark.sql.sources.partitionOverwriteMode",

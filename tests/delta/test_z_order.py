@@ -2,6 +2,7 @@
 
 import pytest
 from delta import DeltaTable
+from pyspark.errors import IllegalArgumentException, PySparkException
 from pyspark.sql import functions as F
 
 SIDE = 64
@@ -52,3 +53,22 @@ def test_an_empty_table_stays_as_it_is(spark, tmp_path):
     grid(spark).limit(0).write.save(str(tmp_path), "delta")
     table = DeltaTable.forPath(spark, str(tmp_path))
     assert table.optimize().executeZOrderBy("x", "y").first().metrics.numFilesAdded == 0
+
+
+def test_a_file_size_of_zero_is_refused(spark, tmp_path):
+    grid(spark).write.save(str(tmp_path), "delta")
+    spark.conf.set(MOST_BYTES, "0")
+    try:
+        with pytest.raises(IllegalArgumentException, match="maxFileSize must be greater than 0"):
+            DeltaTable.forPath(spark, str(tmp_path)).optimize().executeZOrderBy("x")
+    finally:
+        spark.conf.unset(MOST_BYTES)
+
+
+@pytest.mark.parametrize("columns", [[], ["x"]])
+def test_a_clustered_table_is_refused(spark, tmp_path, columns):
+    grid(spark).write.save(str(tmp_path), "delta", **{"delta.feature.clustering": "supported"})
+    table = DeltaTable.forPath(spark, str(tmp_path))
+    with pytest.raises(PySparkException, match="the feature clustering"):
+        table.optimize().executeZOrderBy(*columns)
+    assert table.history().count() == 1

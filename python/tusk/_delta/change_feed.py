@@ -21,11 +21,7 @@ from tusk._tables.session import Session
 
 # A change file stores each row's kind of change. For any other file, the kind is one of the constants.
 _STORED = [T.StructField(schemas.CHANGE_TYPE, D.STRING)]
-_CONSTANT = [
-    T.StructField("_change_type_of_file", D.STRING),
-    T.StructField(schemas.COMMIT_VERSION, D.LONG),
-    T.StructField(schemas.COMMIT_TIMESTAMP, D.TIMESTAMP),
-]
+_CONSTANT_TYPES = D.STRING, D.LONG, D.TIMESTAMP  # The kind, and the version and time of the commit.
 
 
 def is_wanted(options: Mapping[str, str]) -> bool:
@@ -33,7 +29,8 @@ def is_wanted(options: Mapping[str, str]) -> bool:
 
 
 def source_of(session: Session, table: Snapshot, inputs: Sequence[Input]) -> DeltaFiles:
-    return DeltaFiles(session, table, inputs, EVERY_FILE, _STORED, _CONSTANT)
+    schemas.check_feed_names_are_free(table)
+    return DeltaFiles(session, table, inputs, EVERY_FILE, _STORED, _CONSTANT_TYPES)
 
 
 def changes_frame(session: Session, table: Snapshot, source: Source) -> Frame:
@@ -41,8 +38,9 @@ def changes_frame(session: Session, table: Snapshot, source: Source) -> Frame:
     frame = frame_of(session, table, source)
     *own, stored_kind, file_kind, version, time = frame.fields
     kind = session.resolver.call("coalesce", file_kind.column, stored_kind.column)
-    fields = [*own, stored_kind._replace(column=kind), version, time]
-    return P.project(session.resolver, frame, [P.Item(field.column, [field.name], field.metadata) for field in fields])
+    items = [P.Item(field.column, [field.name], field.metadata) for field in own]
+    items += [P.Item(value, [name]) for value, name in zip((kind, version.column, time.column), schemas.FEED_COLUMNS)]
+    return P.project(session.resolver, frame, items)
 
 
 def check_recorded(table: Snapshot, version: int) -> None:

@@ -2,7 +2,7 @@
 
 import itertools
 import uuid
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 
 from pyspark.sql import types as T
 
@@ -31,22 +31,30 @@ def _leaves(schema: T.StructType) -> Iterator[statistics.Path]:
         yield from ((field.name, *path) for path in inner)
 
 
-def _indexed_columns(table: Snapshot) -> set[statistics.Path]:
-    """Returns the columns that get statistics: by default the first 32, counting the fields of structs."""
+def _starts_with(path: statistics.Path, name: Sequence[str]) -> bool:
+    return [part.lower() for part in path[: len(name)]] == [part.lower() for part in name]
+
+
+def _indexed_columns(table: Snapshot) -> dict[statistics.Path, statistics.Path]:
+    """Returns the columns that get statistics, and their names in the files. Each field of a struct counts as one."""
     pairs = zip(_leaves(table.schema), _leaves(schemas.physical(table)))
     stored = {shown: path for shown, path in pairs if shown[0] not in table.partition_by}
     if listed := table.properties.get("delta.dataSkippingStatsColumns"):
         wanted = [column_name(name.strip()) for name in listed.split(",")]
-        return {path for shown, path in stored.items() if any(shown[: len(name)] == name for name in wanted)}
-    count = properties.number(table, "delta.dataSkippingNumIndexedCols", 32)
-    return set(itertools.islice(stored.values(), None if count < 0 else count))
+        return {shown: path for shown, path in stored.items() if any(_starts_with(shown, name) for name in wanted)}
+    return dict(itertools.islice(stored.items(), properties.indexed_columns(table)))
+
+
+def gets_statistics(table: Snapshot, name: Sequence[str]) -> bool:
+    """Returns whether this column or field gets statistics, or a field inside it."""
+    return any(_starts_with(shown, name) for shown in _indexed_columns(table))
 
 
 class FileDescriber:
     """Makes the fields of an `add` action from a file and its path below the table's folder."""
 
     def __init__(self, table: Snapshot, has_utc_folders: bool) -> None:
-        self._indexed = _indexed_columns(table)
+        self._indexed = set(_indexed_columns(table).values())
         self._partition_by = schemas.physical_partition_by(table)
         self._in_utc = [has_utc_folders and table.schema[name].dataType == D.TIMESTAMP for name in table.partition_by]
 
@@ -90,7 +98,7 @@ def _physical_rows(change: Transaction, rows: Frame) -> Frame:
     stored = [*schemas.physical(change.table), *rows.schema[len(change.table.schema) :]]
     items = [
         P.Item(resolver.cast(column, field.dataType).but(type=field.dataType), [field.name], field.metadata)
-        for column, field in zip(rows.columns, stored)
+        for column, field in zip(rows.columns, stored, strict=True)
         if field.dataType != D.NULL
     ]
     return P.project(resolver, rows, items)

@@ -139,7 +139,8 @@ def _optimize(parser: ClauseParser) -> Statement:
     condition = _condition(parser, "WHERE")
     order = []
     if parser.accept("ZORDER BY"):
-        order = parser.listed(parser.dotted_name) if parser.sees("(") else parser.separated(parser.dotted_name)
+        names = partial(parser.separated, parser.dotted_name)
+        order = parser.enclosed(names) if parser.sees("(") else names()
     return OnTable(parts, "OPTIMIZE", partial(optimize.optimize, condition=condition, order=order))
 
 

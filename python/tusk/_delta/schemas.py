@@ -7,6 +7,7 @@ from typing import Any
 
 from pyspark.sql import types as T
 
+from tusk._delta.log import properties
 from tusk._delta.log.snapshot import Snapshot
 from tusk._pyspark.errors import analysis_error, quoted
 from tusk._tables.formats import columns, udts
@@ -16,7 +17,8 @@ from tusk._tables.syntax.type_names import parse_type
 PHYSICAL_NAME, COLUMN_ID = "delta.columnMapping.physicalName", "delta.columnMapping.id"
 GENERATED = "delta.generationExpression"
 PARQUET_ID = "parquet.field.id"
-CHANGE_TYPE, COMMIT_VERSION, COMMIT_TIMESTAMP = "_change_type", "_commit_version", "_commit_timestamp"
+CHANGE_TYPE = "_change_type"
+FEED_COLUMNS = CHANGE_TYPE, "_commit_version", "_commit_timestamp"
 _TYPES = columns.SCALARS | columns.NESTED | udts.TYPE_NAMES | {"void"}
 _SMALL_INTEGERS = (D.BYTE, D.SHORT, D.INT)  # Parquet stores these alike, so a column can grow from one to the next.
 _FORBIDDEN_IN_NAMES = set(" ,;{}()\n\t=")
@@ -176,8 +178,17 @@ def check_distinct(schema: T.StructType) -> None:
             raise analysis_error("DELTA_DUPLICATE_COLUMNS_FOUND", text)
 
 
+def check_feed_names_are_free(table: Snapshot) -> None:
+    for name in FEED_COLUMNS:
+        if find(table.schema, name):
+            text = f"{table.name} cannot have a change feed, because the feed adds its own column {name}. Rename yours."
+            raise analysis_error("DELTA_TABLE_ALREADY_CONTAINS_CDC_COLUMNS", text)
+
+
 def check_storable(table: Snapshot) -> None:
     check_distinct(table.schema)
+    if table.is_on(properties.CHANGE_FEED):
+        check_feed_names_are_free(table)
     columns.check_types("Delta", table.schema, _TYPES, frozenset(kind.typeName() for kind in D.INTERVALS))
     for field in () if table.maps_columns else all_fields(table.schema):
         if _FORBIDDEN_IN_NAMES.intersection(field.name):

@@ -2,6 +2,7 @@
 
 import datetime
 import functools
+import itertools
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
@@ -64,10 +65,17 @@ def partition_of(table: Snapshot, zone: datetime.tzinfo) -> Callable[[DataFile],
     return lambda file: parsed(file.partition) if fields else ()
 
 
+def _constant_columns(types: Sequence[T.DataType], others: T.StructType) -> list[T.StructField]:
+    """A scan tells its columns apart by name, so these get names that none of the `others` has."""
+    names = (f"_constant_{number}" for number in itertools.count())
+    unused = (name for name in names if not schemas.find(others, name))
+    return [T.StructField(name, kind) for kind, name in zip(types, unused)]
+
+
 class DeltaFiles(Files):
     """Reads a fixed list of a table's files, with the columns as the files name them.
 
-    `stored` are further columns of the files, and `constant` the columns for the inputs' constants.
+    `stored` are further columns of the files. A last column follows for each of the inputs' constants.
     """
 
     _keeps_given_order = True
@@ -80,12 +88,13 @@ class DeltaFiles(Files):
         inputs: Sequence[Input],
         options: Mapping[str, str] = EVERY_FILE,
         stored: Sequence[T.StructField] = (),
-        constant: Sequence[T.StructField] = (),
+        constant_types: Sequence[T.DataType] = (),
     ) -> None:
         self.table = table
         self.inputs = inputs
         schema = schemas.without_inner_ids(schemas.physical(table))
         self._partition_of = partition_of(table, session.settings.zone)
+        constant = _constant_columns(constant_types, schema)
         declared = "\0".join([*schemas.physical_partition_by(table), *(field.name for field in constant)])
         schema = T.StructType([*schema, *stored, *constant])
         super().__init__(session, "parquet", [table.root], {**options, DECLARED_COLUMNS: declared}, schema)

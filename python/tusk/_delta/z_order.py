@@ -10,11 +10,13 @@ from collections.abc import Sequence
 
 from pyspark.sql import types as T
 
-from tusk._delta import schemas
+from tusk._delta import output, schemas
 from tusk._delta.log import statistics
 from tusk._delta.log.data_files import DataFile
 from tusk._delta.log.snapshot import Snapshot
 from tusk._delta.sources import DeltaFiles, Input, frame_of, inputs_of
+from tusk._delta.transaction import SETTINGS
+from tusk._properties import is_true
 from tusk._pyspark.errors import analysis_error, error, quoted
 from tusk._tables.analysis import projections as P
 from tusk._tables.analysis.frames import Frame
@@ -27,24 +29,31 @@ from tusk._tables.syntax.tree import Name
 
 _MOST_RANK_BITS = 10
 _KEY_BITS = 60
-# Each row knows where its partition lies among all rows, and among all new files.
-_CONSTANTS = [T.StructField(f"_z_order_{name}", D.LONG) for name in ("first_row", "rows", "first_file", "files")]
+# Each row knows its partition's first row and number of rows, and its first new file and number of new files.
+_CONSTANTS = [D.LONG] * 4
+_STATISTICS_CHECK = f"{SETTINGS}optimize.zorder.checkStatsCollection.enabled"
 
 
-def _order_columns(table: Snapshot, resolver: Resolver, names: Sequence[tuple[str, ...]]) -> list[Expr]:
-    columns = []
-    for name in names:
-        field = schemas.find(table.schema, name[0])
-        if not field or field.name in table.partition_by:
-            condition = "DELTA_ZORDERING_ON_PARTITION_COLUMN" if field else "DELTA_ZORDERING_COLUMN_DOES_NOT_EXIST"
-            text = f"ZORDER BY needs columns of {table.name} other than its partition columns, and {quoted(*name)} is none."
-            raise error("IllegalArgumentException", condition, text)
-        columns.append(resolver.resolve(Name(name)))
-        if isinstance(columns[-1].type, (T.ArrayType, T.MapType, T.StructType)):
-            raise analysis_error(
-                "DELTA_ZORDERING_ON_COLUMN_WITHOUT_STATS", f"{quoted(*name)} has no statistics to order by."
-            )
-    return columns
+def _order_column(session: Session, table: Snapshot, resolver: Resolver, name: tuple[str, ...]) -> Expr:
+    shown = quoted(*name)
+    field = schemas.find(table.schema, name[0])
+    if not field:
+        text = f"The column {shown} of ZORDER BY does not exist in {table.name}. Choose from {table.schema.names}."
+        raise error("IllegalArgumentException", "DELTA_ZORDERING_COLUMN_DOES_NOT_EXIST", text)
+    if field.name in table.partition_by:
+        text = f"{shown} is a partition column of {table.name}, so each file has one value of it. Remove it from ZORDER BY."
+        raise error("IllegalArgumentException", "DELTA_ZORDERING_ON_PARTITION_COLUMN", text)
+    column = resolver.resolve(Name(name))
+    if D.contains(column.type, T.MapType):
+        text = f"The column {shown} contains a map, and maps have no order. Remove it from ZORDER BY."
+        raise analysis_error("DATATYPE_MISMATCH.INVALID_ORDERING_TYPE", text)
+    if is_true(session.settings.get(_STATISTICS_CHECK, "true")) and not output.gets_statistics(table, name):
+        text = (
+            f"ZORDER BY {shown} would not help queries, because {table.name} keeps no statistics for it. Add it to "
+            f"the table property delta.dataSkippingStatsColumns, or set {_STATISTICS_CHECK} to false."
+        )
+        raise analysis_error("DELTA_ZORDERING_ON_COLUMN_WITHOUT_STATS", text)
+    return column
 
 
 def _inputs(table: Snapshot, partitions: Sequence[list[DataFile]], most_bytes: int) -> tuple[list[Input], int]:
@@ -53,7 +62,7 @@ def _inputs(table: Snapshot, partitions: Sequence[list[DataFile]], most_bytes: i
     first_row = first_file = 0
     for files in partitions:
         rows = sum(statistics.live_rows(table.root, file) for file in files)
-        new_files = math.ceil(sum(file.size for file in files) / max(most_bytes, 1))
+        new_files = math.ceil(sum(file.size for file in files) / most_bytes)
         inputs += inputs_of(table, files, first_row, rows, first_file, new_files)
         first_row += rows
         first_file += new_files
@@ -89,9 +98,9 @@ def ordered_rows(
 ) -> Frame:
     """Returns the rows of the partitions' files, divided so that a write gives files of at most about `most_bytes`."""
     inputs, new_files = _inputs(table, partitions, most_bytes)
-    rows = frame_of(session, table, DeltaFiles(session, table, inputs, constant=_CONSTANTS))
+    rows = frame_of(session, table, DeltaFiles(session, table, inputs, constant_types=_CONSTANTS))
     resolver = session.resolver.within(rows)
-    columns = _order_columns(table, resolver, names)[:_KEY_BITS]
+    columns = [_order_column(session, table, resolver, name) for name in names][:_KEY_BITS]
     kept = [P.Item(field.column, [field.name]) for field in rows.fields]
     keyed = P.project(resolver, rows, [P.Item(_key(resolver, rows, columns), ["key"]), *kept])
     key, *_, first_file, files = keyed.columns

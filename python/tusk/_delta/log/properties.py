@@ -140,3 +140,9 @@ def checkpoint_interval(snapshot: Snapshot) -> int:
 
 def deletes_expired_log(snapshot: Snapshot) -> bool:
     return is_true(snapshot.properties.get("delta.enableExpiredLogCleanup", "true"))
+
+
+def indexed_columns(table: Snapshot) -> int | None:
+    """Returns how many of the first columns get statistics, or None if all do."""
+    count = number(table, "delta.dataSkippingNumIndexedCols", 32)
+    return None if count < 0 else count
