@@ -1,2 +1,2 @@
 tusk_shell_tests(delta integration)
-tusk_python_suites(delta integration PATHS cores stages workers ONCE damaged_logs writers)
+tusk_python_suites(delta integration PATHS cores stages workers ONCE change_feed damaged_logs writers)

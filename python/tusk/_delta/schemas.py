@@ -164,9 +164,20 @@ def _holds(wide: Any, narrow: Any) -> bool:
     return wide == narrow
 
 
+def _with_both_names(table: Snapshot) -> T.StructType:
+    """Returns a schema in which a field's name also includes its name in the files."""
+
+    def renamed(field: T.StructField) -> T.StructField:
+        in_files = field.metadata[PHYSICAL_NAME] if table.maps_columns else field.name
+        return changed(field, name=f"{field.name}\0{in_files}")
+
+    return with_fields(D.stored(table.schema, keep_udts=True), renamed)
+
+
 def has_only_grown(older: Snapshot, newer: Snapshot) -> bool:
-    """Returns whether each column of the older version is still in the newer one's files, with the same type."""
-    return physical_partition_by(older) == physical_partition_by(newer) and _holds(physical(newer), physical(older))
+    """Returns whether each column of the older version is still in the newer one, with the same name and type."""
+    is_partitioned_alike = physical_partition_by(older) == physical_partition_by(newer)
+    return is_partitioned_alike and _holds(_with_both_names(newer), _with_both_names(older))
 
 
 def check_distinct(schema: T.StructType) -> None:

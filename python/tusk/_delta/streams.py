@@ -53,7 +53,7 @@ class DeltaStream(Stream):
         self.schema = self.source_of(session, []).schema
 
     def source_of(self, session: Session, inputs: list[Input]) -> DeltaFiles:
-        return (change_feed.source_of if self.has_changes else DeltaFiles)(session, self.table, inputs)
+        return (change_feed.ChangeFiles if self.has_changes else DeltaFiles)(session, self.table, inputs)
 
     def describe(self) -> str:
         return f"DeltaSource[{self.table.name}]"
@@ -89,6 +89,7 @@ class DeltaStreamReader(StreamReader):
             raise bad_option("The option maxFilesPerTrigger must be a positive number.")
         self._last_version = sys.maxsize
         self._first: _Position | None = None
+        self._is_definition_checked = False  # A query may resume at a version that had other columns.
         self._snapshot: tuple[int, list[Input]] = -1, []
 
     def fix_end(self) -> None:
@@ -104,14 +105,16 @@ class DeltaStreamReader(StreamReader):
             return _Position(min(latest.version, self._last_version), 0, True)
         text = options["startingversion"]
         version = latest.version + 1 if text.lower() == "latest" else targets.parse_version(text)
-        if version <= latest.version:
-            self._check_definition(self._log.at(version))
         return _Position(version, 0, False)
 
     def _check_definition(self, then: Snapshot) -> None:
-        """Checks that the stream's columns, which it has taken from one version, can hold the rows of another."""
         if self._stream.has_changes:
-            change_feed.check_recorded(then, then.version)
+            change_feed.check_recorded(then)
+        self._check_columns(then)
+        self._is_definition_checked = True
+
+    def _check_columns(self, then: Snapshot) -> None:
+        """Checks that the stream's columns, which it has taken from one version, can hold the rows of another."""
         is_later = then.version > self._table.version
         if not schemas.has_only_grown(then, self._table) or is_later and not schemas.has_only_grown(self._table, then):
             advice = (
@@ -150,8 +153,14 @@ class DeltaStreamReader(StreamReader):
             return self._snapshot_inputs(version)
         actions = self._log.required_commit(version)
         if first_of(actions, "metaData") or first_of(actions, "protocol"):
+            self._is_definition_checked = False
+        # An earlier definition does not matter if no rows were written under it.
+        has_rows = any(file.changes_data for kind in ("add", "remove") for file in files_of(actions, kind))
+        if not self._is_definition_checked and (has_rows or version > self._table.version):
             self._check_definition(self._log.at(version))
         if self._stream.has_changes:
+            if before := change_feed.replaced_definition(self._log, actions, version):
+                self._check_columns(before)
             return change_feed.changed_rows(self._table, actions, version, self._log.time_ms(version))
         return self._added_inputs(version, actions)
 

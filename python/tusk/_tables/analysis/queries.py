@@ -4,6 +4,8 @@ import math
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from pyspark.sql import types as T
+
 from tusk._pyspark.errors import analysis_error, error, refusal
 from tusk._tables.analysis import projections as P
 from tusk._tables.analysis import reshaping
@@ -257,9 +259,19 @@ class QueryPlanner:
     def _with_hint(self, frame: Frame, name: str) -> Frame:
         return hinted(self._resolver, frame, "broadcast", ()) if name.lower() in self._broadcast_names else frame
 
+    def _reader_option(self, key: str, value: Syntax) -> tuple[str, str]:
+        text = self._number(tree.Cast(value, D.STRING))
+        if key in Q.FEED_BOUNDS:
+            if text is None:
+                message = f"The {key} version or time of table_changes is NULL. Give it a value."
+                raise error("IllegalArgumentException", "DELTA_CDC_READ_NULL_RANGE_BOUNDARY", message)
+            kind = self._resolver.resolve(value).type
+            key += "version" if isinstance(kind, T.IntegralType) else "timestamp"
+        return key, str(text)
+
     def _table(self, table: Q.Table) -> Frame:
         parts = table.parts
-        options = {key: str(self._number(tree.Cast(value, D.STRING))) for key, value in table.options}
+        options = dict(self._reader_option(key, value) for key, value in table.options)
         known = self._tables.get(parts[0].lower()) if len(parts) == 1 and not options else None
         frame = known or self._session.table(parts, options)
         if outer := self._resolver.scope.outer:

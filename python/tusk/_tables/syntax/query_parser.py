@@ -28,10 +28,8 @@ def _change_feed(call: Any) -> Q.Table:
     if not isinstance(name, str):
         text = f"{call.name} takes a table's name as a string, a first version or time, and optionally a last one."
         raise analysis_error("INCORRECT_NUMBER_OF_ARGUMENTS", text)
-    options: list[tuple[str, Syntax]] = [("readchangefeed", tree.constant(True))]
-    for end, bound in zip(("starting", "ending"), call.args[1:]):
-        options.append((end + ("version" if type(tree.literal_value(bound)) is int else "timestamp"), bound))
-    return Q.Table(("delta", name) if call.name.lower().endswith("path") else parse_name(name), tuple(options))
+    options = ("readchangefeed", tree.constant(True)), *zip(Q.FEED_BOUNDS, call.args[1:])
+    return Q.Table(("delta", name) if call.name.lower().endswith("path") else parse_name(name), options)
 
 
 class QueryParser(ExpressionParser):

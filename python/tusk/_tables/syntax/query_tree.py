@@ -25,6 +25,10 @@ class Relation:
     """A part of a FROM clause."""
 
 
+# These options of a Table become startingVersion or startingTimestamp, and so on, once their types are known.
+FEED_BOUNDS = "starting", "ending"
+
+
 @dataclasses.dataclass(frozen=True)
 class Table(Relation):
     parts: tuple[str, ...]
