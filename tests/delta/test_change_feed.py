@@ -19,8 +19,15 @@ def test_deleted_rows_of_other_partition_columns_are_refused(spark, tmp_path):
     with pytest.raises(PySparkException, match="have changed between the versions 0 and 1"):
         feed(spark.read, tmp_path, 1).collect()
     query = feed(spark.readStream, tmp_path, 1).writeStream.format("noop").trigger(availableNow=True).start()
-    with pytest.raises(PySparkException, match="in version 0 differ from the stream's"):
+    with pytest.raises(PySparkException, match="needs rows of version 0 .* empty sink"):
         query.awaitTermination()
+
+
+def test_the_changes_before_a_column_got_another_type_can_be_read(spark, tmp_path):
+    spark.sql("SELECT 1 AS a").write.save(str(tmp_path), "delta", **WITH_FEED)
+    spark.sql("SELECT 'two' AS a").write.save(str(tmp_path), "delta", "overwrite", overwriteSchema=True)
+    changes = spark.read.load(str(tmp_path), "delta", readChangeFeed=True, startingVersion=0, endingVersion=0)
+    assert [tuple(row[:3]) for row in changes.collect()] == [(1, "insert", 0)]
 
 
 def test_a_later_column_with_a_name_of_the_feed_is_refused(spark, tmp_path):

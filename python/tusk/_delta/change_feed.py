@@ -148,6 +148,9 @@ def _inputs(table: Snapshot, versions: range) -> list[Input]:
 class _LatestChanges(ChangeFiles):
     """Reads those of the wanted versions that exist when a query begins, as a DataFrame does in Spark."""
 
+    # A program may apply the cached changes, and then note their last version as the place to go on from.
+    refreshes_caches = False
+
     def __init__(self, session: Session, table: Snapshot, first: int, last: int) -> None:
         self._last = last
         self._versions = range(first, min(last, table.version) + 1)
@@ -175,6 +178,8 @@ def read(session: Session, latest: Snapshot, options: Mapping[str, str]) -> Fram
         text = "The change feed cannot be read as of a version or time. Use endingVersion or endingTimestamp."
         raise analysis_error("DELTA_UNSUPPORTED_TIME_TRAVEL_VIEWS", text)
     first, last = _bounds(session, latest, options)
-    # As in Spark, a table whose columns can be renamed shows those that it had at the end of the range.
-    table = log_of(latest.root).at(min(last, latest.version)) if latest.maps_columns else latest
+    at_end = log_of(latest.root).at(min(last, latest.version))
+    # As in Spark, only a table without column mapping shows the columns that were added after the range.
+    shows_latest = not latest.maps_columns and schemas.has_only_grown(at_end, latest)
+    table = latest if shows_latest else at_end
     return changes_frame(session, table, _LatestChanges(session, table, first, last))

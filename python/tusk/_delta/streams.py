@@ -115,12 +115,19 @@ class DeltaStreamReader(StreamReader):
 
     def _check_columns(self, then: Snapshot) -> None:
         """Checks that the stream's columns, which it has taken from one version, can hold the rows of another."""
-        is_later = then.version > self._table.version
-        if not schemas.has_only_grown(then, self._table) or is_later and not schemas.has_only_grown(self._table, then):
-            advice = (
-                "Start the query again" if is_later else "Start the query from a later version, with a new checkpoint"
+        fits = schemas.has_only_grown(then, self._table)
+        if then.version > self._table.version:
+            fits = fits and schemas.has_only_grown(self._table, then)
+            text = (
+                f"The columns of {then.name} have changed in version {then.version}. Create the stream again with "
+                "readStream, and restart the query."
             )
-            text = f"The columns of {then.name} in version {then.version} differ from the stream's. {advice}."
+        else:
+            text = (
+                f"The stream needs rows of version {then.version} of {then.name}, whose columns have changed since. To "
+                "lose no rows, start again with an empty sink, a new checkpoint, and no starting version or time."
+            )
+        if not fits:
             raise error("SparkException", "DELTA_SCHEMA_CHANGED", text)
 
     def _snapshot_inputs(self, version: int) -> list[Input]:

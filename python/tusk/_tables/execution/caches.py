@@ -200,7 +200,7 @@ class Caches:
         use."""
         for cache in _all_caches():
             for source in files_in(cache.frame.node):
-                if source.is_within(uri) and not source.is_frozen:
+                if source.is_within(uri) and source.refreshes_caches and not source.is_frozen:
                     source.invalidate()
                     cache.invalidate()
 

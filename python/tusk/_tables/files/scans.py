@@ -92,6 +92,7 @@ class Files(Source):
     data_schema: T.StructType
     partition_schema: T.StructType
     has_files = True
+    refreshes_caches = True  # Whether a write to the folder invalidates the caches that read this source.
     _keeps_given_order = False
     _has_immutable_files = False
     _last_choice: tuple[Any, Sequence[Expr], set[tuple]] = (None, (), set())  # The files, the tests, and what passed.
