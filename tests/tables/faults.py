@@ -1,7 +1,7 @@
 """The programs of tests/tables/tables_faults_test.sh: faults.py PHASE EVERY.
 
 Each trial runs one statement in a database of its own, whose state must afterwards be the one from before the statement
-or the one after it. Of all trials, each EVERY-th is run.
+or the one after it. Of all trials, each EVERY-th is run, and all those of RENAME.
 """
 
 import itertools
@@ -80,11 +80,13 @@ class Steps(threading.local):
             setattr(fs, name, self.counted(getattr(fs, name)))
 
     def counted(self, function):
-        def call(*arguments, **keywords):
-            self.count += 1
-            if self.count == self.faulty:
-                self.fault()
-            return function(*arguments, **keywords)
+        def call(uri, *arguments, **keywords):
+            # A slow commit writes heartbeats. If they counted, the machine's speed would choose the steps to try.
+            if not uri.endswith("/heartbeat"):
+                self.count += 1
+                if self.count == self.faulty:
+                    self.fault()
+            return function(uri, *arguments, **keywords)
 
         return call
 
@@ -165,7 +167,7 @@ def write_until_killed(every):
         if at % every < 2:
             try_rights(name, states)
         for step in range(1, count + 1):
-            if next(chosen) or (name, step) == ("rename", 2):
+            if next(chosen) or name == "rename":
                 succeeds(name, prepared(f"{name}_refused{step}"), states, "injected", step, refuse)
                 stand_still(name, prepared(f"{name}{step}"), step)
                 trials[f"{name}{step}"] = states

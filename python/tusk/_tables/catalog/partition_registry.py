@@ -37,13 +37,12 @@ class PartitionRegistry:
         with contextlib.suppress(OSError):  # A leftover is harmless: no other table will use this registry's name.
             file_systems.delete(self.uri)
 
-    def move(self, target: PartitionRegistry) -> None:
-        """Moves the registry by copying it, because S3 cannot rename. Until the marker file is copied, the target does
-        not exist as a registry, so all folders count as partitions and no rows are hidden."""
+    def copy_to(self, target: PartitionRegistry) -> None:
+        """Adds the partitions that the target lacks. A registry is moved by copying it, because S3 cannot rename."""
         names = self._names()
-        if _MARKER in names:
-            target.create(names - {_MARKER})
-            self.delete()
+        missing = names - target._names()
+        if _MARKER in names and missing:
+            target.create(missing - {_MARKER})
 
     def _names(self) -> set[str]:
         return {entry.name for entry in file_systems.children(self.uri)}

@@ -235,9 +235,17 @@ class Store:
             commits.decide(*definition)
 
     def rename(self, table: Table, name: str) -> None:
+        """If this raises OSError, the table still has its old name."""
+        old_registry = self.registry(table)
+        new_registry = self.registry(dataclasses.replace(table, name=name))
+        if table.partition_by:
+            new_registry.delete()  # A failed rename may have left it.
+            old_registry.copy_to(new_registry)
         commits.decide(self._uri(table.database, table.name) + ".json", self._uri(table.database, name) + ".json")
         if table.partition_by:
-            self.registry(table).move(self.registry(dataclasses.replace(table, name=name)))
+            with contextlib.suppress(OSError):
+                old_registry.copy_to(new_registry)  # A writer may have added partitions meanwhile.
+                old_registry.delete()
         folder = self._uri(table.database, _STATISTICS)
         with contextlib.suppress(OSError):
             file_systems.rename(f"{folder}/{table.name}.json", f"{folder}/{name}.json", replace=True)
